@@ -31,6 +31,7 @@ func (h *Host) newAfterFunc(b *branch, source captured.Function) *program.AfterF
 	if source.Known() {
 		fn.Source = &program.AfterSource{
 			Pure:       source.None && !source.Acts,
+			UsesUp:     source.UsesUp,
 			Idle:       source.Idle,
 			Samples:    source.Samples,
 			KeepsState: !source.Idle && (source.SetsLocal || source.Collects),

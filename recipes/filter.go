@@ -59,7 +59,8 @@ func (f Filter) build(ctx context.Context, known Facts, inv *inventory.Inventory
 	program.OutlineOf(p.ctx).AfterFuncs = p.afterFuncs
 	program.OutlineOf(p.ctx).LocalTasks = p.localTasks
 	program.OutlineOf(p.ctx).Targets = p.targets
-	program.OutlineOf(p.ctx).ListsFiles = p.listsFiles
+	program.OutlineOf(p.ctx).ListsFiles = func() bool { return p.sourceHas(listing()) }
+	program.OutlineOf(p.ctx).ListsDirectories = func() bool { return p.sourceHas(directoryListing()) }
 	for _, r := range rs {
 		program.OutlineOf(p.ctx).Recipes = append(program.OutlineOf(p.ctx).Recipes, r)
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"sync"
@@ -192,16 +193,19 @@ func soleOwners(hosts []*Host) map[string]*Host {
 	return owners
 }
 
-var listing = lazyregexp.New(`\.(Glob|ReadDir|ReadFile|Open|Walk|WalkDir|Entries)\(`)
+var (
+	listing          = lazyregexp.New(`\.(Glob|ReadDir|ReadFile|Open|Walk|WalkDir|Entries)\(`)
+	directoryListing = lazyregexp.New(`(\.Glob|\.ReadDir|\.WalkDir|filepath\.Walk)\(`)
+)
 
-// listsFiles implements [program.Outline.ListsFiles].
-func (p *Play) listsFiles() bool {
+// sourceHas reports whether the package of some step has a text. Built-in recipes do not count.
+func (p *Play) sourceHas(pattern *regexp.Regexp) bool {
 	files := map[string]bool{}
 	for _, s := range p.Stages {
 		for _, h := range s.Hosts[:min(len(s.Hosts), 1)] {
 			for _, w := range h.Work {
 				file, _ := w.caller.Position()
-				files[file] = w.caller != 0
+				files[file] = !w.caller.InHrun()
 			}
 		}
 	}
@@ -210,7 +214,10 @@ func (p *Play) listsFiles() bool {
 			continue
 		}
 		text := p.readSource(file)
-		if listing().Match(text.own) || slices.ContainsFunc(text.siblings(), listing().Match) {
+		has := program.PerJob(p.Context(), [2]string{file, pattern.String()}, func() bool {
+			return pattern.Match(text.own) || slices.ContainsFunc(text.siblings(), pattern.Match)
+		})
+		if has {
 			return true
 		}
 	}

@@ -151,8 +151,9 @@ func TestLocalFileWhereverItIsMade(t *testing.T) {
 			})
 		},
 		"only if it is not there yet": func(a *artifact, p *recipes.Play) error {
+			_, missing := os.Stat(a.dir + "/" + a.version)
 			a.locally(p, "build", a.compile(sh.Cmd("touch", a.version)))
-			if _, err := os.Stat(a.dir + "/" + a.version); err == nil {
+			if missing == nil {
 				return a.onWeb(p, func(h *recipes.Host) { h.Do(a.run("false")) })
 			}
 			return a.onWeb(p, func(h *recipes.Host) { h.Do(a.run("cp dist/app out")) })

@@ -46,6 +46,7 @@ type AfterSource struct {
 	Collects   bool // it keeps a result for the program
 	AddsUp     bool // it appends or counts, or only has effects that are not known
 	Reset      Reset
+	UsesUp     bool // a call may take what the next one needs
 }
 
 // Reset says what another build does to the results of an [AfterFunc].

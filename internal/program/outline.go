@@ -28,6 +28,8 @@ type Outline struct {
 
 	ListsFiles func() bool // reports whether the source of its steps seems to read a directory, or a file that may list others
 
+	ListsDirectories func() bool // is like ListsFiles, but only for a directory
+
 	Timeline Timeline
 
 	MayReset bool // another build may reset what a function of After has collected
@@ -49,13 +51,14 @@ type LocalTask struct {
 func OutlineOf(ctx context.Context) *Outline {
 	return PerBuild(ctx, struct{}{}, func() *Outline {
 		return &Outline{
-			Timeline:   newTimeline(),
-			Steps:      func(int) []stepid.Step { return nil },
-			Hides:      func() bool { return false },
-			ListsFiles: func() bool { return false },
-			AfterFuncs: func(int) []*AfterFunc { return nil },
-			Targets:    func(int) []inventory.Host { return nil },
-			LocalTasks: func(int) []LocalTask { return nil },
+			Timeline:         newTimeline(),
+			Steps:            func(int) []stepid.Step { return nil },
+			Hides:            func() bool { return false },
+			ListsFiles:       func() bool { return false },
+			ListsDirectories: func() bool { return false },
+			AfterFuncs:       func(int) []*AfterFunc { return nil },
+			Targets:          func(int) []inventory.Host { return nil },
+			LocalTasks:       func(int) []LocalTask { return nil },
 		}
 	})
 }

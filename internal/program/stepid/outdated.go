@@ -5,64 +5,84 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 )
 
-// Outdated compares the steps that have run with those that should have, when no further builds can confirm a
-// difference. Sample is another build with the inputs of the run, and shows which words are random. The result has
-// the differing steps of both, those of the run first. The order of steps and words does not count.
-func Outdated(ran, sample, wanted []Step, clock Clock) []Step {
-	differing := slices.Concat(Except(ran, wanted), Except(wanted, ran))
-	ofRun, ofSample, ofWanted := byLine(ran), byLine(sample), byLine(wanted)
-	outdated := map[[2]string]bool{}
-	for at := range byLine(differing) {
-		outdated[at] = isOutdated(ofRun[at], ofSample[at], ofWanted[at], clock)
-	}
-	return slices.DeleteFunc(differing, func(s Step) bool { return !outdated[[2]string{s.Host, s.Line}] })
+// Reference is what a run should have done, when no further builds can confirm a difference.
+type Reference struct {
+	Wanted []Step
+	Sample []Step // of another build with the inputs of the run; it shows which words are random
+	Reads  bool   // the wanted build may have read the content of a changed file
+	Clock  Clock
 }
 
-func byLine(steps []Step) map[[2]string][]Step {
-	all := map[[2]string][]Step{}
+// Outdated returns the differing steps of the run, and then the wanted ones. A small random value may be
+// the same in the run and the sample, so content counts only if there is some sign of a file.
+func (r Reference) Outdated(ran []Step) []Step {
+	differing := slices.Concat(Except(ran, r.Wanted), Except(r.Wanted, ran))
+	ofRun, ofSample, ofWanted := byLine(ran), byLine(r.Sample), byLine(r.Wanted)
+	outdated := map[string]bool{}
+	for line := range byLine(differing) {
+		outdated[line] = r.differs(ofRun[line], ofSample[line], ofWanted[line])
+	}
+	return slices.DeleteFunc(differing, func(s Step) bool { return !outdated[s.Line] })
+}
+
+func byLine(steps []Step) map[string][]Step {
+	all := map[string][]Step{}
 	for _, s := range steps {
-		at := [2]string{s.Host, s.Line}
-		all[at] = append(all[at], s)
+		all[s.Line] = append(all[s.Line], s)
 	}
 	return all
 }
 
-// isOutdated takes the steps of one line.
-func isOutdated(ran, sample, wanted []Step, clock Clock) bool {
+// differs takes the steps of one line.
+func (r Reference) differs(ran, sample, wanted []Step) bool {
 	if len(wanted) != len(ran) && len(wanted) != len(sample) {
 		return true
 	}
-	inRun, inSample, inWanted := countWords(ran, clock), countWords(sample, clock), countWords(wanted, clock)
+	inSource := len(ran) > 0 && ran[0].FileUse.InSource != nil && ran[0].FileUse.InSource()
+	if !inSource && !r.Reads {
+		return false
+	}
+	likely := inSource && r.Reads
+	inRun, inSample, inWanted := r.count(ran, likely), r.count(sample, likely), r.count(wanted, likely)
 	if maps.Equal(inRun, inSample) {
 		return !maps.Equal(inRun, inWanted)
 	}
-	for word, n := range inRun {
-		isSign := len(wordsOf(word)) == 0 // two random texts often share one
-		if !isSign && min(n, inSample[word]) > inWanted[word] {
+	for part, n := range inRun {
+		isSign := len(wordsOf(part.text)) == 0 // two random texts often share one
+		if likely && !isSign && min(n, inSample[part]) > inWanted[part] {
 			return true
 		}
 	}
 	return false
 }
 
-// countWords also counts signs, and has a word for the length of each text.
-func countWords(steps []Step, clock Clock) map[string]int {
-	counts := map[string]int{}
+// count returns the words and signs of some steps, and the lengths of their texts. If the order of words
+// counts, it also returns their fields and the whole texts.
+func (r Reference) count(steps []Step, inOrder bool) map[datum]int {
+	counts := map[datum]int{}
 	for _, s := range steps {
 		for _, text := range s.Timeless().Texts {
-			if !utf8.ValidString(text) {
-				counts["binary "+Sum(text)]++
-				continue
-			}
-			text = clock.remove(text)
-			counts[fmt.Sprint(len(strings.Fields(text)), " words")]++
-			for _, word := range wordOrSign().FindAllString(text, -1) {
-				counts[word]++
+			for _, part := range r.partsOf(text, inOrder) {
+				counts[datum{host: s.Host, text: part}]++
 			}
 		}
 	}
 	return counts
+}
+
+func (r Reference) partsOf(text string, inOrder bool) []string {
+	if !utf8.ValidString(text) {
+		return []string{Sum(text)}
+	}
+	text = r.Clock.remove(text)
+	fields := strings.FieldsFunc(text, func(c rune) bool { return unicode.IsSpace(c) || strings.ContainsRune(`,;&"`, c) })
+	parts := append(wordOrSign().FindAllString(text, -1), fmt.Sprint(len(fields), " fields"))
+	if inOrder {
+		parts = slices.Concat(parts, fields, []string{text})
+	}
+	return parts
 }

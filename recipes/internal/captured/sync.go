@@ -15,7 +15,7 @@ func (b *body) usesUp() bool {
 			return false
 		}
 		id, plain := from.(*ast.Ident)
-		return !plain || !declaresVariable(b.build, id.Name)
+		return !plain || !b.ofBuild[id.Name] || !declaresVariable(b.build, id.Name) && !isNew(valuesOf(id.Name, b.build))
 	})
 }
 

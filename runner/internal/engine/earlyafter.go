@@ -46,9 +46,9 @@ func (l *lateCheck) findEarlyReads(ctx context.Context) {
 		return
 	}
 	defer l.collected.Revert()
-	sites := l.testableSites(func(site) bool { return true })
+	sites := l.testableSites()
 	listOf := func(b *sideBuild) stepList {
-		steps := l.stepsOf(l.workOf(b, sites, sameResults))
+		steps := l.flatten(l.workOf(b, sites, sameResults))
 		return stepList{all: steps, later: slices.Clone(steps)}
 	}
 	for _, r := range l.early.compared {

@@ -178,6 +178,7 @@ func (b *builder) checkAwaited(ctx context.Context) {
 		if paused == nil || awaitsFile(paused.Play) || len(paused.Needs()) != len(renewed.Needs()) {
 			continue
 		}
+		b.conceal(paused)
 		c.notePair(awaiting[i].stage, paused, renewed)
 		inOrder := c.listOf(paused)
 		early := c.changedValues(ctx, inOrder, now, nil)

@@ -123,7 +123,7 @@ func (l *lateCheck) workOfRun(of map[site]bool) work {
 }
 
 // testableSites returns those of the stage's deferred tasks, and of its functions that may add work and be called again.
-func (l *lateCheck) testableSites(wanted func(site) bool) map[site]bool {
+func (l *lateCheck) testableSites() map[site]bool {
 	sites := map[site]bool{}
 	for _, fn := range l.called {
 		if !sourceOf(fn).Idle && !l.collected.wouldDouble(fn) {
@@ -135,12 +135,11 @@ func (l *lateCheck) testableSites(wanted func(site) bool) map[site]bool {
 			sites[site{s.Host, s.Line}] = true
 		}
 	}
-	maps.DeleteFunc(sites, func(at site, _ bool) bool { return !wanted(at) })
 	return sites
 }
 
-// stepsOf returns the steps of some work, with the name of the stage.
-func (l *lateCheck) stepsOf(w work) []stepid.Step {
+// flatten returns the steps of some work, with the name of the stage.
+func (l *lateCheck) flatten(w work) []stepid.Step {
 	steps := slices.Concat(slices.Collect(maps.Values(w))...)
 	for i := range steps {
 		steps[i].Stage = l.done[l.at].Name

@@ -31,6 +31,7 @@ type sideBuild struct {
 	*recipes.Play
 	redo   func() // sets the recipe's fields as that build has; may be nil
 	stages int    // whose results it has had
+	reads  bool   // it may have read a file; for a paused build, after its pause
 	chose  bool   // it has other tasks, and the choice of the running build stands
 }
 
@@ -40,7 +41,14 @@ func (b *builder) sideBuild() (*sideBuild, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &sideBuild{Play: play, redo: b.collected.Redo()}, nil
+	return &sideBuild{Play: play, redo: b.collected.Redo(), reads: b.readingBuilds > 0}, nil
+}
+
+// conceal masks the secrets of a build, which may be nil, since a message may name its steps.
+func (b *builder) conceal(side *sideBuild) {
+	if side != nil {
+		b.run.events.Mask.AddPlay(side.Play)
+	}
 }
 
 func isLate(s stepid.Step) bool { return s.Late }
@@ -75,6 +83,6 @@ func (b *builder) lostWork() error {
 	if lost == 0 {
 		return nil
 	}
-	return fmt.Errorf("%s: this task has not run: its function of After has added it for a made-up result, and then never again; "+
+	return fmt.Errorf("%s: this task may be missing from the run: its function of After has added it for a made-up result, and then never again; "+
 		"keep the function's state in a variable of Build, or use Play.StageOnce", lost.Short())
 }

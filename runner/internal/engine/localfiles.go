@@ -44,6 +44,7 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 		c.facts.Add(program.PastHost, program.LocalChangesFact, rand.Text())
 	}
 	paused := c.finishOfStage()
+	c.conceal(paused)
 	c.checkKept()
 	check.findEarlyReads(ctx)
 	if len(c.changes) == 0 {
@@ -126,6 +127,7 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 		c.all.Add(branch.Ran, c.run.started)
 	}
 	d, err := c.lastingDifference(ctx)
+	c.conceal(d.play)
 	if c.newOnly && !c.mayGetGoSteps() { // the recipe may mean such work for the next run
 		c.warnOfNewWork(d.later)
 		return false, nil
@@ -233,7 +235,7 @@ func (c *comparison) hasGoSteps() bool {
 
 // mayGetGoSteps reports whether a loop over the files that the stage has made may add some.
 func (c *comparison) mayGetGoSteps() bool {
-	return c.changesForOthers() || isOneLocalHost(c.done[c.at]) && program.OutlineOf(c.last.Context()).ListsFiles()
+	return c.changesForOthers() || mayGrow(c.last, c.at) || isOneLocalHost(c.done[c.at]) && program.OutlineOf(c.last.Context()).ListsFiles()
 }
 
 func (c *comparison) changesForOthers() bool {
@@ -358,18 +360,21 @@ func (c *comparison) difference() (d difference, err error) {
 	d.own = d.own.Without(c.early.withheld)
 	d.stale, d.earlier = current.Without(c.all).Without(c.early.withheld), len(ran.Without(c.all)) > 0
 	all := ran.With(later)
-	switch {
-	case c.at+1 < len(c.done):
-		d.later = later.Without(c.all).With(c.rest.Without(all))
-	case len(c.last.Needs()) == 0: // otherwise the other stages get a new build anyway
-		d.later = appended.Without(c.all)
-	}
 	// A recipe may choose its work by a local file, as in "unless the key exists, make it and hand it
 	// out". That choice stands, so only the lines that are in both builds count.
 	needsMore := slices.ContainsFunc(play.Needs(), func(n recipes.Need) bool {
 		return !slices.ContainsFunc(c.last.Needs(), func(old recipes.Need) bool { return old.Name == n.Name })
 	})
-	if !needsMore && len(c.listed.FromLinesOf(all)) < len(c.listed) {
+	chose := !needsMore && len(c.listed.FromLinesOf(all)) < len(c.listed)
+	switch {
+	case c.at+1 < len(c.done) && lacking > 0 && chose: // a lost value may be random; see standing.go
+		d.later = later.Without(c.all)
+	case c.at+1 < len(c.done):
+		d.later = later.Without(c.all).With(c.rest.Without(all))
+	case len(c.last.Needs()) == 0: // otherwise the other stages get a new build anyway
+		d.later = appended.Without(c.all)
+	}
+	if chose {
 		d.ignored = d.stale.With(d.later).OutsideLinesOf(c.all)
 		d.stale, d.later = d.stale.FromLinesOf(c.all), d.later.FromLinesOf(c.all).FromLinesOf(all)
 		d.dropped = c.rest.OutsideLinesOf(all)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/localos/readcount"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/pausedbuild"
 	"github.com/hrun-dev/hrun/inventory"
@@ -17,6 +18,8 @@ import (
 
 // lockPatience is for [pausedbuild.Spec.Try].
 const lockPatience = 5 * time.Second
+
+const unsafeToPause = "Build holds a lock, or changes the directory or the environment"
 
 // pausedBuilds are those that have yet to finish.
 type pausedBuilds struct {
@@ -33,9 +36,15 @@ type pausedBuilds struct {
 type pausedBuild struct {
 	*pausedbuild.Build
 	stage string
+	reads bool // see [sideBuild]
 	facts recipes.Facts
 	redo  func()        // sets the recipe's fields as the first part has
 	play  *recipes.Play // nil if the build has failed
+}
+
+func (p *pausedBuild) countReads(part func()) {
+	read := readcount.MayRead(part)
+	p.reads = p.reads || read
 }
 
 // beforeStage implements [schedule.Scheduler.Starting].
@@ -122,7 +131,10 @@ func hasLate(play *recipes.Play, stage int) bool {
 // mayGrow reports whether a loop over the files that a stage makes may add further stages.
 func mayGrow(play *recipes.Play, stage int) bool {
 	outline := program.OutlineOf(play.Context())
-	return len(play.Needs()) == 0 && !outline.MayReset && worksForOthers(play, stage) && outline.ListsFiles()
+	if len(play.Needs()) > 0 || outline.MayReset || !inGo(play.Stages[stage]) {
+		return false
+	}
+	return worksForOthers(play, stage) && outline.ListsFiles() || outline.ListsDirectories()
 }
 
 // mayMakeInputs reports whether a stage seems to make files for its recipe, rather than only to set up hosts.
@@ -153,7 +165,7 @@ func (b *builder) obstacleToPause(at int) string {
 	case !b.mayChangeFiles(b.last, at):
 		return "the stage lists no change of this machine"
 	case b.paused.unsafe:
-		return "Build holds a lock, or changes the directory or the environment"
+		return unsafeToPause
 	case !b.sideBuilt && b.paused.ahead == nil && hasLate(b.last, at): // see [builder.pauseAhead]
 		return "the stage has a function of After or a deferred task"
 	}
@@ -162,7 +174,7 @@ func (b *builder) obstacleToPause(at int) string {
 
 // whyUnknown says why the last stage has no paused build.
 func (b *builder) whyUnknown() string {
-	return cmp.Or(b.paused.obstacle, "no Build could be paused during the stage and then finished, as when it holds a lock")
+	return cmp.Or(b.paused.obstacle, "no Build could be paused during the stage and then finished")
 }
 
 // mayChangeFiles is true for a playbook, which may always delegate.
@@ -213,7 +225,7 @@ func (b *builder) tryPause(play *recipes.Play, at int) []pausedbuild.Matcher {
 			return matchers[i:]
 		}
 		if matches {
-			b.paused.unsafe = true
+			b.paused.unsafe, b.paused.obstacle = true, unsafeToPause
 			break
 		}
 	}
@@ -257,7 +269,7 @@ func (b *builder) advanceTo(paused *pausedBuild, match pausedbuild.Matcher) (arr
 	defer b.collected.Revert()
 	b.guarded(func() {
 		paused.redo()
-		arrived = paused.Advance(match, b.localChanges())
+		paused.countReads(func() { arrived = paused.Advance(match, b.localChanges()) })
 	})
 	paused.redo = b.collected.Redo()
 	return arrived
@@ -275,13 +287,13 @@ func (b *builder) finish(paused *pausedBuild) *sideBuild {
 			b.copyFacts(paused.facts)
 			paused.redo()
 		}
-		paused.Finish(b.localChanges())
+		paused.countReads(func() { paused.Finish(b.localChanges()) })
 	})
 	b.paused.unsafe = b.paused.unsafe || paused.Released()
 	if paused.Released() || paused.play == nil {
 		return nil
 	}
-	return &sideBuild{Play: paused.play, redo: b.collected.Redo()}
+	return &sideBuild{Play: paused.play, redo: b.collected.Redo(), reads: paused.reads}
 }
 
 // finishOfStage ends the build that was paused for the last stage; see [builder.finish]. [builder.dropReserve] must follow.

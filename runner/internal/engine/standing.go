@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -55,6 +56,9 @@ func (c *comparison) noteReference(paused *sideBuild) {
 	switch reserve := c.paused.reserve; {
 	case paused == nil:
 		r.sample, r.wanted, r.obstacle = nil, c.renewed, c.whyUnknown()
+		if c.spare != nil {
+			r.sample = c.late.spare
+		}
 	case reserve != nil && chose:
 		r.follower, r.wanted = reserve, nil
 	case reserve != nil: // its functions have had no made-up results
@@ -100,18 +104,20 @@ func (b *builder) checkStanding(ctx context.Context) {
 func (b *builder) compareWith(r *reference) error {
 	stage := b.done[r.at].Name
 	if r.wanted == nil {
-		return fmt.Errorf("the stages after %s may be out of date, since Build fails if it goes on after that stage; %s", stage, standingHint)
+		return fmt.Errorf("the stages after %s may be out of date, since a Build that was paused during that stage has failed or held a lock; %s", stage, standingHint)
 	}
 	ran, wanted := b.doubtedWork(r, nil), b.doubtedWork(r, r.wanted)
 	sample := ran
 	if r.sample != nil {
 		sample = b.doubtedWork(r, r.sample)
 	}
-	outdated := stepid.Outdated(ran.all, sample.all, wanted.all, stepid.NewClock(b.run.started, time.Now()))
+	b.conceal(r.wanted)
+	clock := stepid.NewClock(b.run.started, time.Now())
+	outdated := stepid.Reference{Wanted: wanted.all, Sample: sample.all, Reads: r.wanted.reads, Clock: clock}.Outdated(ran.all)
 	outdated = slices.DeleteFunc(stepid.Common(outdated, slices.Concat(ran.later, wanted.later)), b.stepUses().unused)
-	outdated = slices.DeleteFunc(outdated, onlyChosen(ran.all, wanted.all))
+	outdated = slices.DeleteFunc(outdated, b.onlyChosen(wanted.all))
 	switch {
-	case len(outdated) == 0 && r.obstacle != "" && len(r.wanted.Stages) < len(b.done) && len(r.wanted.Needs()) == 0:
+	case len(outdated) == 0 && r.obstacle != "" && b.hidesLoop(r.wanted):
 		return fmt.Errorf("the work after stage %s may be out of date: with its new local files the recipe leaves out a stage, "+
 			"and hrun cannot test that stage, since %s; always add the stage, and make its tasks conditional", stage, r.obstacle)
 	case len(outdated) == 0:
@@ -124,14 +130,19 @@ func (b *builder) compareWith(r *reference) error {
 		outdated[0].Describe(), stage, standingHint)
 }
 
-// onlyChosen returns a test for the steps that send no file, and whose lines only one side has. If the run has such
-// a line, the recipe has tested for a file twice, as in "make the key if it is missing; announce it if it is missing".
-func onlyChosen(ran, wanted []stepid.Step) func(stepid.Step) bool {
-	inRun, inWanted := excess(ran, nil), excess(wanted, nil)
-	chose := slices.ContainsFunc(ran, func(s stepid.Step) bool { return inWanted[site{s.Host, s.Line}] == 0 })
+// hidesLoop reports whether a new build skips code that may loop over new files.
+func (b *builder) hidesLoop(renewed *sideBuild) bool {
+	return len(renewed.Stages) < len(b.done) && len(renewed.Needs()) == 0 && program.OutlineOf(b.last.Context()).ListsDirectories()
+}
+
+// onlyChosen returns a test for the steps that seem to send no file, and whose lines are not wanted. The recipe
+// has then tested for a file twice, as in "make the key if it is missing; announce it if it is missing".
+func (b *builder) onlyChosen(wanted []stepid.Step) func(stepid.Step) bool {
+	count := excess(wanted, nil)
+	mayLoop := program.OutlineOf(b.last.Context()).ListsDirectories()
 	return func(s stepid.Step) bool {
-		at := site{s.Host, s.Line}
-		return chose && (inRun[at] == 0 || inWanted[at] == 0) && !mayCopy(s)
+		sends := showsFile(s) || mayLoop && maySend(s)
+		return count[site{s.Host, s.Line}] == 0 && !sends
 	}
 }
 
@@ -151,12 +162,18 @@ func (b *builder) doubtedWork(r *reference, of *sideBuild) (list stepList) {
 	}
 	for at := r.at + 1; at < len(b.done); at++ {
 		l := (&comparison{builder: b, at: at}).lateCalls()
-		sites := l.testableSites(func(at site) bool { return b.standing.chose || b.standing.doubted[at] })
+		sites := l.testableSites()
+		maps.DeleteFunc(sites, func(at site, _ bool) bool { return !b.standing.chose && !b.standing.doubted[at] })
+		for _, fn := range l.called {
+			if sourceOf(fn).UsesUp && !fn.HoldsFile() { // each call may wait for a channel
+				delete(sites, site{fn.Host, fn.Line})
+			}
+		}
 		w := l.workOf(of, sites, sameResults)
 		if of == nil {
 			w = l.workOfRun(sites)
 		}
-		steps := l.stepsOf(w)
+		steps := l.flatten(w)
 		list.all, list.later = append(list.all, steps...), append(list.later, steps...)
 	}
 	return list

@@ -95,10 +95,10 @@ func maySend(s stepid.Step) bool {
 	return localuse.SendsFile(task) || s.FileUse.InSource()
 }
 
-// mayCopy is like maySend, but counts all uploads.
-func mayCopy(s stepid.Step) bool {
+// showsFile reports whether a step is an upload or a tree, or its source shows a local file.
+func showsFile(s stepid.Step) bool {
 	task, _ := s.FileUse.Task.(tasks.Task)
-	return localuse.WritesWholeFiles(task) || maySend(s)
+	return localuse.CopiesLocalFiles(task) || s.FileUse.InSource != nil && s.FileUse.InSource()
 }
 
 // stepsRun returns the steps of the stage, with each function of After replaced by the work that it has added, if any.

@@ -38,6 +38,14 @@ func (m *Mask) FollowPlays(plays []*recipes.Play, hosts []inventory.Host) {
 	}
 }
 
+// AddPlay masks the secrets that a play has now, and does not follow it.
+func (m *Mask) AddPlay(p *recipes.Play) {
+	m.Add(p.Concealed()...)
+	m.AddStages(p.Stages)
+	stop := m.follow(p.KnownSecrets)
+	stop()
+}
+
 func (m *Mask) follow(list func() []sh.Secret) (stop func()) {
 	return secret.Follow(&m.Set, func() []sh.Secret {
 		if m.broken.Load() != nil {
