@@ -115,6 +115,19 @@ func (w Work) mayMake(host inventory.Host, file string) bool {
 	})
 }
 
+// noteStage records when a stage was added, and by which code.
+func (p *Play) noteStage(s *Stage) {
+	program.OutlineOf(p.Context()).Timeline.Add(s.Name)
+	callers := p.stageCallers()
+	for _, caller := range program.UserStack() {
+		callers[caller] = true
+	}
+}
+
+func (p *Play) stageCallers() map[program.Caller]bool {
+	return program.PerBuild(p.Context(), "stage callers", func() map[program.Caller]bool { return map[program.Caller]bool{} })
+}
+
 // pauseDuringStage follows each stage. All variants of a recipe get that far before the build pauses.
 func (p *Play) pauseDuringStage() {
 	if p.paused == nil {
@@ -198,9 +211,13 @@ var (
 	directoryListing = lazyregexp.New(`(\.Glob|\.ReadDir|\.WalkDir|filepath\.Walk)\(`)
 )
 
-// sourceHas reports whether the package of some step has a text. Built-in recipes do not count.
+// sourceHas reports whether the package of some stage or step has a text. Built-in recipes do not count.
 func (p *Play) sourceHas(pattern *regexp.Regexp) bool {
 	files := map[string]bool{}
+	for caller := range p.stageCallers() {
+		file, _ := caller.Position()
+		files[file] = !caller.InHrun()
+	}
 	for _, s := range p.Stages {
 		for _, h := range s.Hosts[:min(len(s.Hosts), 1)] {
 			for _, w := range h.Work {

@@ -102,7 +102,7 @@ func (p *Play) Stage(name string, hosts []inventory.Host, roles ...Role) *Stage 
 		s.Hosts = append(s.Hosts, h)
 	}
 	p.Stages = append(p.Stages, s)
-	program.OutlineOf(p.Context()).Timeline.Add(s.Name)
+	p.noteStage(s)
 	p.pauseIfAsked()
 	p.pauseDuringStage()
 	return s

@@ -328,3 +328,16 @@ func TestLocalFileThatIsOldOnPurpose(t *testing.T) {
 	source = file.Source{Text: source.Text}
 	a.expectShipped(a.client.Apply(t.Context(), a))
 }
+
+func TestLocalFileThatIsLeftForTheNextRunFailsTheRun(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		p.AddError(p.On("all", adding(a.compile(""))))
+		if a.lacks("dist/app") {
+			return nil
+		}
+		return a.ship(p)
+	})
+	_ = a.expectError("left for the next run")
+	a.expectShipped(a.client.Apply(t.Context(), a))
+}

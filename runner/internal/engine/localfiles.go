@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -129,7 +130,7 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 	d, err := c.lastingDifference(ctx)
 	c.conceal(d.play)
 	if c.newOnly && !c.mayGetGoSteps() { // the recipe may mean such work for the next run
-		c.warnOfNewWork(d.later)
+		c.reportNewWork(d)
 		return false, nil
 	}
 	if err != nil {
@@ -235,18 +236,25 @@ func (c *comparison) hasGoSteps() bool {
 
 // mayGetGoSteps reports whether a loop over the files that the stage has made may add some.
 func (c *comparison) mayGetGoSteps() bool {
-	return c.changesForOthers() || mayGrow(c.last, c.at) || isOneLocalHost(c.done[c.at]) && program.OutlineOf(c.last.Context()).ListsFiles()
+	return c.changesForOthers() || isOneLocalHost(c.done[c.at]) && program.OutlineOf(c.last.Context()).ListsFiles()
 }
 
 func (c *comparison) changesForOthers() bool {
 	return slices.ContainsFunc(c.changes, func(l converge.LocalChange) bool { return l.Auxiliary || l.Delegated })
 }
 
-func (c *comparison) warnOfNewWork(steps stepid.Values) {
-	if len(steps) > 0 {
-		c.run.events.Warn(warning.LocalFile.Labelf("with the files that stage %s has made, the recipe adds %s, which is left for the next run; "+
-			"to run it at once, make the files on recipes.ControlNode", c.done[c.at].Name, steps.Step()))
+// reportNewWork fails the run if a step that it leaves out seems to send a file, and otherwise warns.
+func (c *comparison) reportNewWork(d difference) {
+	if len(d.later) == 0 {
+		return
 	}
+	problem := fmt.Sprintf("with the files that stage %s has made, the recipe adds %s, which is left for the next run; "+
+		"to run it at once, make the files on recipes.ControlNode", c.done[c.at].Name, d.later.Step())
+	if slices.ContainsFunc(d.later.OnLines(c.listOf(d.play).later), c.seemsToSend()) {
+		c.errAtEnd = cmp.Or(c.errAtEnd, errors.New(problem))
+		return
+	}
+	c.run.events.Warn(warning.LocalFile.Label(problem))
 }
 
 // warnOfUnseenFiles says that there is no new build, unless one follows anyway.

@@ -49,16 +49,13 @@ func (c *comparison) noteReference(paused *sideBuild) {
 	if c.renewed == nil || followed || !chose && !program.OutlineOf(c.last.Context()).Hides() {
 		return
 	}
-	if paused == nil && c.at+1 == len(c.done) && (len(c.standing.references) > 0 || !mayGrow(c.last, c.at)) { // no work follows
+	if paused == nil && c.at+1 == len(c.done) && (len(c.standing.references) > 0 || !c.hidesLoop(c.renewed)) { // no work follows
 		return
 	}
 	r := &reference{at: c.at, sample: c.paused.sample, wanted: paused}
 	switch reserve := c.paused.reserve; {
 	case paused == nil:
-		r.sample, r.wanted, r.obstacle = nil, c.renewed, c.whyUnknown()
-		if c.spare != nil {
-			r.sample = c.late.spare
-		}
+		r = c.referenceInUnknownOrder()
 	case reserve != nil && chose:
 		r.follower, r.wanted = reserve, nil
 	case reserve != nil: // its functions have had no made-up results
@@ -66,6 +63,19 @@ func (c *comparison) noteReference(paused *sideBuild) {
 	}
 	c.paused.reserve = nil
 	c.standing.references = append(c.standing.references, r)
+}
+
+func (c *comparison) referenceInUnknownOrder() *reference {
+	r := &reference{at: c.at, wanted: c.renewed, obstacle: c.whyUnknown()}
+	if c.spare == nil {
+		return r
+	}
+	r.sample = c.late.spare
+	if c.renewed.chose { // its functions may have used up their state
+		fresh, _ := c.sideBuild() // the comparison has reported an error that is real
+		r.wanted = cmp.Or(fresh, c.renewed)
+	}
+	return r
 }
 
 // advanceFollowers lets them run up to a stage that may change this machine.
@@ -111,6 +121,10 @@ func (b *builder) compareWith(r *reference) error {
 	if r.sample != nil {
 		sample = b.doubtedWork(r, r.sample)
 	}
+	if r.obstacle != "" && b.standing.chose { // the spare build's functions may have used up their state too
+		inSample := excess(sample.all, nil)
+		sample.all = append(sample.all, slices.DeleteFunc(slices.Clone(ran.all), func(s stepid.Step) bool { return inSample[site{s.Host, s.Line}] > 0 })...)
+	}
 	b.conceal(r.wanted)
 	clock := stepid.NewClock(b.run.started, time.Now())
 	outdated := stepid.Reference{Wanted: wanted.all, Sample: sample.all, Reads: r.wanted.reads, Clock: clock}.Outdated(ran.all)
@@ -138,12 +152,8 @@ func (b *builder) hidesLoop(renewed *sideBuild) bool {
 // onlyChosen returns a test for the steps that seem to send no file, and whose lines are not wanted. The recipe
 // has then tested for a file twice, as in "make the key if it is missing; announce it if it is missing".
 func (b *builder) onlyChosen(wanted []stepid.Step) func(stepid.Step) bool {
-	count := excess(wanted, nil)
-	mayLoop := program.OutlineOf(b.last.Context()).ListsDirectories()
-	return func(s stepid.Step) bool {
-		sends := showsFile(s) || mayLoop && maySend(s)
-		return count[site{s.Host, s.Line}] == 0 && !sends
-	}
+	count, sends := excess(wanted, nil), b.seemsToSend()
+	return func(s stepid.Step) bool { return count[site{s.Host, s.Line}] == 0 && !sends(s) }
 }
 
 const standingHint = "for the new content, read the file in a function of Host.After; for the old content, read it before you add that stage"

@@ -95,10 +95,13 @@ func maySend(s stepid.Step) bool {
 	return localuse.SendsFile(task) || s.FileUse.InSource()
 }
 
-// showsFile reports whether a step is an upload or a tree, or its source shows a local file.
-func showsFile(s stepid.Step) bool {
-	task, _ := s.FileUse.Task.(tasks.Task)
-	return localuse.CopiesLocalFiles(task) || s.FileUse.InSource != nil && s.FileUse.InSource()
+// seemsToSend returns a test that is like maySend, but needs some sign of a local file or a listing.
+func (b *builder) seemsToSend() func(stepid.Step) bool {
+	mayLoop := program.OutlineOf(b.last.Context()).ListsDirectories()
+	return func(s stepid.Step) bool {
+		task, _ := s.FileUse.Task.(tasks.Task)
+		return localuse.CopiesLocalFiles(task) || mayLoop && maySend(s) || s.FileUse.InSource != nil && s.FileUse.InSource()
+	}
 }
 
 // stepsRun returns the steps of the stage, with each function of After replaced by the work that it has added, if any.
