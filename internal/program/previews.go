@@ -8,13 +8,13 @@ import (
 // Previews finds the steps that a function of After has added for a made-up result, and then never again. The
 // function keeps some state outside its build, so the run has lost those steps. It is safe for concurrent use.
 type Previews struct {
-	mu    sync.Mutex
-	calls map[Caller]int // that have added the step
+	mu   sync.Mutex
+	lost map[Caller]bool // false once a real result or a second call has added the step
 }
 
 // PreviewsOf returns those of the job that a build belongs to.
 func PreviewsOf(ctx context.Context) *Previews {
-	return PerJob(ctx, struct{}{}, func() *Previews { return &Previews{calls: map[Caller]int{}} })
+	return PerJob(ctx, struct{}{}, func() *Previews { return &Previews{lost: map[Caller]bool{}} })
 }
 
 // Note takes the steps of one call. It reports whether a made-up result has given any for the first time. The
@@ -23,11 +23,9 @@ func (p *Previews) Note(steps map[Caller]bool, madeUp bool) (first bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for step := range steps {
-		p.calls[step]++
-		if !madeUp {
-			p.calls[step]++
-		}
-		first = first || p.calls[step] == 1
+		_, seen := p.lost[step]
+		p.lost[step] = madeUp && !seen
+		first = first || p.lost[step]
 	}
 	return first
 }
@@ -36,8 +34,8 @@ func (p *Previews) Note(steps map[Caller]bool, madeUp bool) (first bool) {
 func (p *Previews) Lost() Caller {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for step, calls := range p.calls {
-		if calls == 1 && step != 0 {
+	for step, lost := range p.lost {
+		if lost && step != 0 {
 			return step
 		}
 	}

@@ -10,7 +10,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/localos/readcount"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/pausedbuild"
-	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 )
 
@@ -106,7 +105,8 @@ func (b *builder) pauseAhead(ctx context.Context, play *recipes.Play) (*recipes.
 	if err != nil {
 		return nil, err
 	}
-	if at >= len(newer.Stages) || !matcherFor(play, at, newer)(stagesUpTo(newer, at+1)) { // a loop over a map has moved it
+	matches := matcherFor(play, at, newer)
+	if at >= len(newer.Stages) || !matches(stagesUpTo(newer, at+1)) { // a loop over a map has moved it
 		b.endPauses()
 		return b.play(ctx)
 	}
@@ -126,33 +126,6 @@ func (b *builder) pauses(play *recipes.Play) bool {
 func hasLate(play *recipes.Play, stage int) bool {
 	outline := program.OutlineOf(play.Context())
 	return outline.Hides() && slices.ContainsFunc(outline.Steps(stage), isLate)
-}
-
-// mayGrow reports whether a loop over the files that a stage makes may add further stages.
-func mayGrow(play *recipes.Play, stage int) bool {
-	outline := program.OutlineOf(play.Context())
-	if len(play.Needs()) > 0 || outline.MayReset || !inGo(play.Stages[stage]) {
-		return false
-	}
-	return worksForOthers(play, stage) && outline.ListsFiles() || outline.ListsDirectories()
-}
-
-// mayMakeInputs reports whether a stage seems to make files for its recipe, rather than only to set up hosts.
-func mayMakeInputs(play *recipes.Play, stage int) bool {
-	return worksForOthers(play, stage) || isOneLocalHost(play.Stages[stage]) && program.OutlineOf(play.Context()).ListsFiles()
-}
-
-func isOneLocalHost(s *recipes.Stage) bool {
-	return len(s.Hosts) == 1 && hasLocalConnection(s.Hosts[0].Host)
-}
-
-// worksForOthers reports whether a stage of a Go recipe may change the control node, other than as a managed host.
-func worksForOthers(play *recipes.Play, stage int) bool {
-	s := play.Stages[stage]
-	return !s.ReadOnly() && inGo(s) && slices.ContainsFunc(program.OutlineOf(play.Context()).Targets(stage), func(target inventory.Host) bool {
-		isTarget := func(h *recipes.Host) bool { return h.Name == target.Name }
-		return hasLocalConnection(target) && (program.IsAuxiliary(target) || !slices.ContainsFunc(s.Hosts, isTarget))
-	})
 }
 
 func awaitsFile(play *recipes.Play) bool {
@@ -175,30 +148,6 @@ func (b *builder) obstacleToPause(at int) string {
 // whyUnknown says why the last stage has no paused build.
 func (b *builder) whyUnknown() string {
 	return cmp.Or(b.paused.obstacle, "no Build could be paused during the stage and then finished")
-}
-
-// mayChangeFiles is true for a playbook, which may always delegate.
-func (b *builder) mayChangeFiles(play *recipes.Play, stage int) bool {
-	s := play.Stages[stage]
-	return !s.ReadOnly() && (!inGo(s) || slices.ContainsFunc(program.OutlineOf(play.Context()).Targets(stage), b.isLocal))
-}
-
-func (b *builder) isLocal(host inventory.Host) bool {
-	h := b.run.fleet.Lookup(host.Name)
-	return hasLocalConnection(host) || h != nil && h.SharesKernel()
-}
-
-func hasLocalConnection(host inventory.Host) bool { return host.Connection.Kind == inventory.Local }
-
-// mayChangeAgain reports whether a later stage may change files for those that follow it.
-func (b *builder) mayChangeAgain(play *recipes.Play, at int) bool {
-	last := len(play.Stages) - 1
-	for i := at + 1; i < last; i++ {
-		if b.mayChangeFiles(play, i) {
-			return true
-		}
-	}
-	return at < last && worksForOthers(play, last)
 }
 
 func stagesUpTo(play *recipes.Play, end int) pausedbuild.Stages {
