@@ -44,7 +44,9 @@ func TestLateWorkThatIsAddedOnceInAProgramRuns(t *testing.T) {
 			t.Parallel()
 			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
 				a.locally(p, "build", a.compile(""))
-				return p.On("all", asRole(func(h *recipes.Host) { role(h, command.Run{Name: "migrate", Script: "echo migrated >>out/log", Directory: a.dir}) }))
+				return p.On("all", asRole(func(h *recipes.Host) {
+					role(h, command.Run{Name: "migrate", Script: "echo migrated >>out/log", Directory: a.dir})
+				}))
 			})
 			recipes.Must(a.client.Apply(t.Context(), a))
 			a.expectFile("out/log", "migrated\n")
