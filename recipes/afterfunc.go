@@ -79,7 +79,7 @@ func (p *Play) afterFuncs(stage int) (all []*program.AfterFunc) {
 // noteCall tells the setter and the function of a branch, or of one around it, which result the run has given it.
 func (h *Host) noteCall(b *branch, r program.Result, work []Work, failed bool) {
 	b.added = work
-	h.notePreview(work, false)
+	h.notePreview(b, work, false)
 	outermost := b
 	for outermost.outer != nil {
 		outermost = outermost.outer

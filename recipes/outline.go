@@ -148,24 +148,24 @@ func (h *Host) likelyWork(b *branch) (all []Work) {
 	for _, r := range []Result{{Changed: true}, {}} {
 		work, _, _ := h.expand(b, r, nil) // the run reports an error that is real
 		all = append(all, work...)
-		isNew := h.notePreview(work, true)
+		isNew := h.notePreview(b, work, true)
 		if isNew {
 			again, _, _ := h.expand(b, r, nil)
-			h.notePreview(again, true)
+			h.notePreview(b, again, true)
 		}
 	}
 	return all
 }
 
 // notePreview is like [program.Previews.Note].
-func (h *Host) notePreview(work []Work, madeUp bool) (isNew bool) {
-	steps := map[program.Caller]bool{}
+func (h *Host) notePreview(b *branch, work []Work, madeUp bool) (isNew bool) {
+	var steps []program.Caller
 	for _, w := range work {
 		if !w.debug {
-			steps[w.caller] = true
+			steps = append(steps, w.caller)
 		}
 	}
-	return program.PreviewsOf(h.play.Context()).Note(steps, madeUp)
+	return program.PreviewsOf(h.play.Context()).Note(b.caller, steps, madeUp)
 }
 
 // previewed is like likelyWork, but remembers the work that a function adds only once.

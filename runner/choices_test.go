@@ -2,6 +2,7 @@ package runner_test
 
 import (
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"os"
 	"strings"
@@ -79,6 +80,39 @@ func TestChoiceThatLeavesOutAStepHidesItsSecret(t *testing.T) {
 	if err := a.expectError("command login"); strings.Contains(err.Error(), "hunter2") {
 		t.Errorf("error: %v", err)
 	}
+}
+
+func TestChoiceThatSendsAnOldTimestampFails(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		if !a.lacks("done") {
+			return nil
+		}
+		a.locally(p, "build", a.run("touch done; date +%s >stamp"))
+		stamp := recipes.Must(os.ReadFile(a.dir + "/stamp"))
+		return a.onWeb(p, func(h *recipes.Host) {
+			h.Do(file.Content{Path: a.dir + "/out/stamp", Body: string(stamp)})
+		})
+	})
+	a.write("stamp", fmt.Sprintln(time.Now().Add(-time.Hour).Unix()))
+	a.expectStale(a.client.Apply(t.Context(), a))
+}
+
+func TestChoiceThatRejectsTheNewFileFails(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		if !a.lacks("done") {
+			return nil
+		}
+		a.locally(p, "prepare", a.run("touch done"))
+		a.locally(p, "rotate", a.run(": >key"))
+		if a.read("key") == "" {
+			return errors.New("the key is empty")
+		}
+		return p.On("web", adding(a.run("true")))
+	})
+	a.write("key", "old")
+	_ = a.expectError("paused during that stage has failed")
 }
 
 // firstKey makes a key in two stages, and gives each host that or a constant.

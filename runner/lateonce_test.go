@@ -69,6 +69,27 @@ func TestLateWorkThatAMadeUpResultUsesUpFailsTheRun(t *testing.T) {
 	_ = a.expectError("for a made-up result")
 }
 
+func TestLateWorkThatIsUsedUpMayShareItsLine(t *testing.T) {
+	t.Parallel()
+	unseen := new(sync.Once).Do
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		a.locally(p, "build", a.compile(""))
+		return a.onWeb(p, func(h *recipes.Host) {
+			h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error {
+				unseen(func() { addNamed(h, "migrate") })
+				addNamed(h, "restart")
+				return nil
+			})
+		})
+	})
+	_ = a.expectError("for a made-up result")
+}
+
+// addNamed must not be inlined, since that would give each of its steps a caller of its own.
+//
+//go:noinline
+func addNamed(h *recipes.Host, name string) { h.Do(command.Run{Name: name, Script: "true"}) }
+
 // semaphored holds its semaphore during Build, and in a function of After.
 type semaphored struct {
 	turn    chan struct{}

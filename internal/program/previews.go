@@ -9,20 +9,29 @@ import (
 // function keeps some state outside its build, so the run has lost those steps. It is safe for concurrent use.
 type Previews struct {
 	mu   sync.Mutex
-	lost map[Caller]bool // false once a real result or a second call has added the step
+	lost map[addedStep]bool // false once a real result or a second call has added the step
+}
+
+// addedStep tells apart the steps that a helper adds from one line.
+type addedStep struct {
+	function, line Caller
+	number         int
 }
 
 // PreviewsOf returns those of the job that a build belongs to.
 func PreviewsOf(ctx context.Context) *Previews {
-	return PerJob(ctx, struct{}{}, func() *Previews { return &Previews{lost: map[Caller]bool{}} })
+	return PerJob(ctx, struct{}{}, func() *Previews { return &Previews{lost: map[addedStep]bool{}} })
 }
 
 // Note takes the steps of one call. It reports whether a made-up result has given any for the first time. The
 // function must then get that result again.
-func (p *Previews) Note(steps map[Caller]bool, madeUp bool) (first bool) {
+func (p *Previews) Note(function Caller, steps []Caller, madeUp bool) (first bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for step := range steps {
+	count := map[Caller]int{}
+	for _, line := range steps {
+		count[line]++
+		step := addedStep{function, line, count[line]}
 		_, seen := p.lost[step]
 		p.lost[step] = madeUp && !seen
 		first = first || p.lost[step]
@@ -35,8 +44,8 @@ func (p *Previews) Lost() Caller {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for step, lost := range p.lost {
-		if lost && step != 0 {
-			return step
+		if lost && step.line != 0 {
+			return step.line
 		}
 	}
 	return 0

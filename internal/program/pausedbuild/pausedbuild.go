@@ -28,8 +28,8 @@ type Spec struct {
 // Build runs in its own goroutine, but only during Start, Advance and Finish, unless it is released.
 type Build struct {
 	spec   Spec
-	paused bool // at least once
-	due    bool // a pause
+	paused bool // it has paused at least once
+	due    bool // it will pause at the next stage that matches
 
 	arrived   chan struct{}
 	advancing chan advance

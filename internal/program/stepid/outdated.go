@@ -46,27 +46,30 @@ func (r Reference) differs(ran, sample, wanted []Step) bool {
 	if !inSource && !r.Reads {
 		return false
 	}
-	likely := inSource && r.Reads
-	inRun, inSample, inWanted := r.count(ran, likely), r.count(sample, likely), r.count(wanted, likely)
+	strict := inSource && r.Reads
+	inRun, inSample, inWanted := r.count(ran, strict), r.count(sample, strict), r.count(wanted, strict)
 	if maps.Equal(inRun, inSample) {
 		return !maps.Equal(inRun, inWanted)
 	}
 	for part, n := range inRun {
 		isSign := len(wordsOf(part.text)) == 0 // two random texts often share one
-		if likely && !isSign && min(n, inSample[part]) > inWanted[part] {
+		if strict && !isSign && min(n, inSample[part]) > inWanted[part] {
 			return true
 		}
 	}
 	return false
 }
 
-// count returns the words and signs of some steps, and the lengths of their texts. If the order of words
-// counts, it also returns their fields and the whole texts.
-func (r Reference) count(steps []Step, inOrder bool) map[datum]int {
+// count returns the words and signs of some steps, and the lengths of their texts. A strict count also
+// depends on the order of the words, and on any time that the clock has not shown during the run.
+func (r Reference) count(steps []Step, strict bool) map[datum]int {
 	counts := map[datum]int{}
 	for _, s := range steps {
-		for _, text := range s.Timeless().Texts {
-			for _, part := range r.partsOf(text, inOrder) {
+		if !strict {
+			s.Content = s.Timeless()
+		}
+		for _, text := range s.Texts {
+			for _, part := range r.partsOf(text, strict) {
 				counts[datum{host: s.Host, text: part}]++
 			}
 		}
@@ -74,14 +77,14 @@ func (r Reference) count(steps []Step, inOrder bool) map[datum]int {
 	return counts
 }
 
-func (r Reference) partsOf(text string, inOrder bool) []string {
+func (r Reference) partsOf(text string, strict bool) []string {
 	if !utf8.ValidString(text) {
 		return []string{Sum(text)}
 	}
 	text = r.Clock.remove(text)
 	fields := strings.FieldsFunc(text, func(c rune) bool { return unicode.IsSpace(c) || strings.ContainsRune(`,;&"`, c) })
 	parts := append(wordOrSign().FindAllString(text, -1), fmt.Sprint(len(fields), " fields"))
-	if inOrder {
+	if strict {
 		parts = slices.Concat(parts, fields, []string{text})
 	}
 	return parts

@@ -15,7 +15,7 @@ func (b *body) usesUp() bool {
 			return false
 		}
 		id, plain := from.(*ast.Ident)
-		return !plain || !b.ofBuild[id.Name] || !declaresVariable(b.build, id.Name) && !isNew(valuesOf(id.Name, b.build))
+		return !plain || !b.ofBuild[id.Name] || !isNew(valuesOf(id.Name, b.build))
 	})
 }
 
@@ -51,14 +51,6 @@ func (b *body) isHostOfPart(name string) bool {
 		}
 	}
 	return false
-}
-
-// declaresVariable reports whether code has "var name T" without a value.
-func declaresVariable(code ast.Node, name string) bool {
-	return hasNode(code, func(n ast.Node) bool {
-		spec, ok := n.(*ast.ValueSpec)
-		return ok && len(spec.Values) == 0 && slices.ContainsFunc(spec.Names, func(id *ast.Ident) bool { return id.Name == name })
-	})
 }
 
 // waitsForBuild reports whether the body uses a lock or a channel that the build holds while it calls After.

@@ -7,7 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
 
-// StepUse records which steps of a stage a host ran, so that the engine can ignore stale files in skipped steps.
+// StepUse records the steps that a host ran in one stage. The engine ignores stale files in the others.
 type StepUse struct {
 	used      map[stepKey]bool
 	succeeded map[string]bool // by line

@@ -44,7 +44,11 @@ func (b *builder) outdatedWork(r *reference) []stepid.Step {
 	}
 	if r.obstacle != "" && b.standing.chose { // the spare build's functions may have used up their state too
 		inSample := excess(sample.all, nil)
-		sample.all = append(sample.all, slices.DeleteFunc(slices.Clone(ran.all), func(s stepid.Step) bool { return inSample[site{s.Host, s.Line}] > 0 })...)
+		for _, s := range ran.all {
+			if inSample[site{s.Host, s.Line}] == 0 {
+				sample.all = append(sample.all, s)
+			}
+		}
 	}
 	b.conceal(r.wanted)
 	clock := stepid.NewClock(b.run.started, time.Now())
