@@ -112,7 +112,10 @@ func (o outcome) stoppedBeforeChanges() bool {
 
 // failsEarlier reports whether the port has stopped at an error in a template, which the role has met later.
 func failsEarlier(port, role outcome) bool {
-	_, cause, _ := strings.Cut(port.output, "cause:")
+	_, cause, inRun := strings.Cut(port.output, "cause:")
+	if !inRun {
+		_, cause, _ = strings.Cut(port.output, "role app on host:")
+	}
 	cause, _, _ = strings.Cut(strings.TrimSpace(cause), "\n")
 	return strings.HasPrefix(cause, "templates/") && strings.Contains(role.output, cause) && port.stoppedBeforeChanges()
 }
