@@ -114,6 +114,7 @@ func (h *Host) checkCaptured(b *branch) {
 
 	outline := program.OutlineOf(h.play.Context())
 	outline.MayReset = outline.MayReset || !fn.Untouched
+	outline.LacksSource = outline.LacksSource || !fn.Known()
 	b.function = h.newAfterFunc(b, fn.Function)
 	b.previews = fn.Known() && !fn.Idle && !fn.Collects && !fn.SetsLocal && !h.section.cleansUp()
 	fn.Field = cmp.Or(fn.Field, fn.Late) // a value that outlives the build shows without another call

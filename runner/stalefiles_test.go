@@ -14,6 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/local"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -225,16 +226,51 @@ func TestLocalFilesThatAddAStageBesideAfter(t *testing.T) {
 		return nil
 	})
 	a.expectShipped(a.client.Apply(t.Context(), a))
+}
 
-	f := &findings{cleared: map[string]string{}, unknown: map[string]string{}}
-	a.stages = func(a *artifact, p *recipes.Play) error {
-		p.AddError(p.On("web", f))
-		a.locally(p, "build", a.compile(""))
-		return nil
+// versionReport collects results in a map that each build replaces, and then ships the files that it has made.
+type versionReport struct {
+	*artifact
+	versions map[string]string
+}
+
+func (r *versionReport) Build(p *recipes.Play) error {
+	r.versions = map[string]string{}
+	p.AddError(r.onWeb(p, func(h *recipes.Host) {
+		h.After(h.Task(command.Read{Name: "version", Script: "printf 1.2"}), func(h *recipes.Host, got recipes.Result) error {
+			r.versions[h.Name] = got.Stdout
+			return nil
+		})
+	}))
+	r.locally(p, "build", r.compile(""))
+	for range recipes.Must(filepath.Glob(r.dir + "/dist/*")) {
+		p.AddError(p.On("web", adding(r.content())))
 	}
+	return nil
+}
+
+func TestLocalFilesThatAddAStageAfterCollectedResults(t *testing.T) {
+	t.Parallel()
+	r := &versionReport{artifact: newArtifact(t, nil)}
+	r.expectShipped(r.client.Apply(t.Context(), r))
+	if r.versions["web"] != "1.2" {
+		t.Errorf("collected %v", r.versions)
+	}
+}
+
+func TestLastLocalStageKeepsResultsThatCannotBeRestored(t *testing.T) {
+	t.Parallel()
+	versions := map[string]string{}
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		clear(versions)
+		return a.onWeb(p, func(h *recipes.Host) {
+			collectWithoutSource(h, h.Task(command.Read{Name: "version", Script: "printf 1.2"}), versions)
+			h.Task(a.compile("")).On(recipes.ControlNode(p.Inventory))
+		})
+	})
 	result, err := a.client.Apply(t.Context(), a)
-	if err != nil || f.replaced["web"] != "1.2" || !strings.Contains(fmt.Sprint(result.Warnings), "does not see the files") {
-		t.Errorf("collected %v; warnings: %q; error: %v", f.replaced, result.Warnings, err)
+	if err != nil || versions["web"] != "1.2" || !strings.Contains(fmt.Sprint(result.Warnings), "does not see the files") {
+		t.Errorf("collected %v; warnings: %q; error: %v", versions, result.Warnings, err)
 	}
 }
 

@@ -32,7 +32,8 @@ type Outline struct {
 
 	Timeline Timeline
 
-	MayReset bool // another build may reset what a function of After has collected
+	MayReset    bool // another build may reset what a function of After has collected
+	LacksSource bool // of such a function, so the run cannot tell what to restore
 
 	Repeats bool // it has a step with [Step.Repeat]
 

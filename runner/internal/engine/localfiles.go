@@ -117,8 +117,13 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 	if c.newOnly && !inGo(c.done[c.at]) {
 		return false, nil
 	}
-	if c.newOnly && program.OutlineOf(c.last.Context()).MayReset {
-		c.warnOfUnseenFiles()
+	outline := program.OutlineOf(c.last.Context())
+	if c.newOnly && outline.MayReset && !c.mayHaveUnseenFiles() {
+		return false, nil
+	}
+	if c.newOnly && outline.LacksSource && !c.collected.Collected() {
+		c.run.events.Warn(warning.LocalFile.Labelf("the recipe does not see the files that stage %s has made, since another build might reset "+
+			"what a function of After has collected; to use them, add a later stage even while they are missing", c.done[c.at].Name))
 		return false, nil
 	}
 	c.readBaseline()
@@ -257,12 +262,9 @@ func (c *comparison) reportNewWork(d difference) {
 	c.run.events.Warn(warning.LocalFile.Label(problem))
 }
 
-// warnOfUnseenFiles says that there is no new build, unless one follows anyway.
-func (c *comparison) warnOfUnseenFiles() {
-	if len(c.last.Needs()) == 0 && (c.changesForOthers() || program.OutlineOf(c.last.Context()).ListsFiles()) {
-		c.run.events.Warn(warning.LocalFile.Labelf("the recipe does not see the files that stage %s has made, since another build might reset "+
-			"what a function of After has collected; to use them, add a later stage even while they are missing", c.done[c.at].Name))
-	}
+// mayHaveUnseenFiles reports whether the recipe may use files from the last stage, and no new build follows anyway.
+func (c *comparison) mayHaveUnseenFiles() bool {
+	return len(c.last.Needs()) == 0 && (c.changesForOthers() || program.OutlineOf(c.last.Context()).ListsFiles())
 }
 
 // listedSteps leaves out the functions of After.
