@@ -1,11 +1,13 @@
 package playbook_test
 
 import (
+	"crypto/rand"
 	"fmt"
 	"os"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
@@ -108,35 +110,6 @@ func TestGoRoleWhoseTaskComputesAName(t *testing.T) {
 	}
 }
 
-func TestGoRoleWhoseCommandPrintsAFile(t *testing.T) {
-	work := func(s shipper) { s.Do(s.build(), s.ship(s.state.Name)) }
-	for _, expression := range []string{
-		"lookup('pipe', 'cat built')",
-		"lookup('ansible.builtin.pipe', '/bin/cat ' ~ (playbook_dir ~ '/built') | quote)",
-		"query('lines', 'cat built') | first",
-	} {
-		t.Run(expression, func(t *testing.T) { newShipperLab(t, work, "a").ships(withAppName(expression), "old", true) })
-	}
-	for command, want := range map[string]string{"cat count": "1", "head -1 count": "1", "wc -c <built": "3"} {
-		t.Run(command, func(t *testing.T) {
-			newShipperLab(t, work, "a").ships(withAppName("lookup('pipe', '"+command+"')"), want, command == "wc -c <built")
-		})
-	}
-	for name, work := range map[string]func(shipper){
-		"used before the change": func(s shipper) {
-			s.Do(s.ship(s.state.Name))
-			s.Do(s.run("echo new >piped"), s.write("done", "yes"))
-		},
-		"removed": func(s shipper) { s.Do(s.run("mv piped sent"), s.ship(s.state.Name)) },
-	} {
-		t.Run(name, func(t *testing.T) {
-			l := newShipperLab(t, work, "a")
-			l.write("piped", "old")
-			l.ships(withAppName("lookup('pipe', 'cat piped')"), "old", name != "removed")
-		})
-	}
-}
-
 func TestGoRoleWhoseCommandPrintsACounter(t *testing.T) {
 	newShipperLab(t, func(s shipper) {
 		playbook.Task(s.Host, s.shell("echo "+s.state.Name+" >count"))
@@ -147,7 +120,7 @@ func TestGoRoleWhoseCommandPrintsACounter(t *testing.T) {
 func TestGoRoleWhoseBranchHasEffects(t *testing.T) {
 	const play = "\nroles: [app]"
 	// After a script, further calls look for typed tasks that differ.
-	for kind, maxCalls := range map[string]int64{"built before": 2, "built inside": 2, "added once": 5, "typed change": 2} {
+	for kind, maxCalls := range map[string]int64{"built before": 0, "built inside": 2, "added once": 5, "typed change": 2} {
 		t.Run(kind, func(t *testing.T) {
 			var calls atomic.Int64
 			l := withVisibleRead(newLab(t, "a"), func(s shipper) {
@@ -171,6 +144,10 @@ func TestGoRoleWhoseBranchHasEffects(t *testing.T) {
 					return nil
 				})
 			})
+			if kind == "built before" {
+				l.refusesOldFile(play)
+				return
+			}
 			l.ships(play, "old", true)
 			if n := calls.Load(); n > maxCalls {
 				t.Errorf("the function has had %d calls", n)
@@ -193,7 +170,30 @@ func TestGoRoleWhoseBranchHasEffectsAndHidesItsFile(t *testing.T) {
 	})
 	l.ships(withAppName("lookup('file', 'count', errors='ignore') or 'none'"), "none", false)
 	l.write("built", "old")
-	l.ships(withAppName("lookup('file', 'built')"), "old", true)
+	l.write("a/app", "")
+	l.refusesOldFile(withAppName("lookup('file', 'built')"))
+}
+
+func TestGoRoleWhoseBranchDiffersForAnotherReason(t *testing.T) {
+	for _, reason := range []string{"first call", "chance", "clock", "count"} {
+		t.Run(reason, func(t *testing.T) {
+			var calls atomic.Int64
+			l := newShipperLab(t, func(s shipper) {
+				built := time.Now().Unix()
+				count := playbook.Task(s.Host, s.shell(fmt.Sprintf("sleep 1; echo %d >count", s.count+1)))
+				s.After(count, func(h *recipes.Host, _ recipes.Result) error {
+					values := map[string]any{"first call": calls.Add(1) == 1, "chance": rand.Text(), "clock": built, "count": s.count + 1}
+					playbook.Task(h, s.shell(fmt.Sprint("echo done >a/app #", values[reason])))
+					return nil
+				})
+			}, "a")
+			l.apply(l.play("\nroles: [app]"))
+			l.expect(l.read("a/app"), "done")
+			if n := calls.Load(); n > 5 {
+				t.Errorf("the function has had %d calls", n)
+			}
+		})
+	}
 }
 
 func TestGoRoleThatChangesThisMachineOverSSH(t *testing.T) {
@@ -238,7 +238,7 @@ func TestGoRoleThatShipsBeforeItsChangeOverSSH(t *testing.T) {
 }
 
 func TestGoRoleThatCountsOverSSH(t *testing.T) {
-	for earlier := range 4 { // the count starts a chain, or is within one
+	for earlier := range 4 {
 		t.Run(fmt.Sprint(earlier), func(t *testing.T) {
 			l := withShipper(newAliasLab(t), func(s shipper) {
 				for range earlier {
@@ -278,6 +278,25 @@ func TestGoRoleWhoseTaskFollowsAChainOverSSH(t *testing.T) {
 		s.Do(s.build())
 		playbook.Task(s.Host, s.shell("echo "+s.text+" >a/app"))
 	}).refusesOldFile("\nroles: [app]")
+}
+
+func TestGoRoleThatChangesThisMachineUnderAnotherName(t *testing.T) {
+	withShipper(newAliasLab(t), func(s shipper) {
+		for _, script := range []string{"touch first", "touch second", "echo NEW | tr A-Z a-z >built", "echo " + s.text + " >a/app"} {
+			playbook.Task(s.Host, s.shell(script))
+		}
+	}).refusesOldFile("\nroles: [app]")
+}
+
+func TestGoRoleWarnsWithTheLineOfItsYAML(t *testing.T) {
+	l := newShipperLab(t, func(s shipper) {
+		s.Try(func(h *recipes.Host) error { h.Do(s.build()); return nil }).
+			Always(func(h *recipes.Host) error { playbook.Task(h, s.shell("echo "+s.text+" >a/app")); return nil })
+	}, "a")
+	l.ships("\nroles: [app]", "old", true)
+	if got := fmt.Sprint(l.warnings()); !strings.Contains(got, "gorole_indirect_test.go:") {
+		t.Errorf("the warnings are %q", got)
+	}
 }
 
 func TestGoRoleWhoseTasksHaveNoNames(t *testing.T) {

@@ -318,7 +318,7 @@ func TestGoRoleThatRightlyKeepsItsValues(t *testing.T) {
 	}
 }
 
-func TestGoRoleWhoseCommandsFormAChain(t *testing.T) {
+func TestGoRoleThatShipsFirstUnderAnotherName(t *testing.T) {
 	l := withShipper(newAliasLab(t), func(s shipper) {
 		for _, script := range []string{"touch first", "touch second", "echo " + s.text + " >a/app", "echo new >built"} {
 			playbook.Task(s.Host, s.shell(script))

@@ -22,7 +22,11 @@ const (
 )
 
 // Script adds what a shell script names, and what the project's shell scripts name that it runs.
-func (w *Work) Script(text string) { shell{Work: w, variables: map[string]string{}}.run(text) }
+// It returns all that the work has so far.
+func (w *Work) Script(text string) planinput.LocalWork {
+	shell{Work: w, variables: map[string]string{}}.run(text)
+	return w.found
+}
 
 // shell goes through a script in the order of its text.
 type shell struct {

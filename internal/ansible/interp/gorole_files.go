@@ -41,7 +41,8 @@ type builtSteps struct {
 	stale    stepid.Values // those that further builds have confirmed
 	scripted stepid.Values // those that were suspect after a step with [fileUse.anyFile]
 	accepted stepid.Values // new because the role has counted, or removed a file
-	unsure   stepid.Values // new after a step that may have run in one chain with later ones
+	unsure   stepid.Values // new after a script that has counted over a connection
+	proven   stepid.Values // see [builtSteps.provenBySpare]
 	excused  stepList      // latest, as of the last step whose new values were accepted or unsure
 
 	indirect map[variableUse]bool // see [builtSteps.noteIndirectUses]
@@ -62,14 +63,17 @@ type builtRole struct {
 
 	conceal func(string)
 
-	seen     int64           // the last result of [walker.countLocalChanges]
-	changes  int             // how often local files may have changed
-	scripts  int             // how often one of its own steps with [fileUse.anyFile] was the cause
-	written  bool            // one of those may have written a file
-	awaited  *goStep         // a delegated step that it has skipped, and another host may be running; may be nil
-	mayChain bool            // later tasks may run together with the current one
-	inDoubt  bool            // a step of a chain differs now, but may have run before the change, or have made it
-	counts   map[string]bool // the words that a new build has because the role rewrites a file from its content
+	keepsAnswers, guesses bool // for the next build; see [vars.Frozen.Rewind]
+
+	seen      int64           // the last result of [walker.countLocalChanges]
+	changes   int             // how often local files may have changed
+	scripts   int             // how often one of its own steps with [fileUse.anyFile] was the cause
+	written   bool            // one of those may have written a file
+	awaited   *goStep         // a delegated step that it has skipped, and another host may be running; may be nil
+	remote    bool            // the current task does not have a local connection
+	inDoubt   bool            // such a task has counted
+	unwatched bool            // a branch with side effects has made a change, and may have counted
+	counts    map[string]bool // the words that a new build has because the role rewrites a file from its content
 }
 
 // takenBranch is a call of a function of Host.After.
@@ -82,7 +86,7 @@ type takenBranch struct {
 
 // expand calls the function as some build has it.
 func (t *takenBranch) expand(work *GoWork, branch *program.Branch, r program.Result) (program.Expansion, error) {
-	t.arrival.frozen.Rewind()
+	t.arrival.frozen.Rewind(!t.added.role.keepsAnswers, t.added.role.guesses)
 	return work.Expand(branch, r, t.arrival)
 }
 
@@ -112,7 +116,7 @@ func (c *call) watchRole(work *GoWork, first Arrival, seen int64) *builtSteps {
 	role := &builtRole{at: time.Now(), seen: seen, counts: map[string]bool{}, conceal: c.run.conceal}
 	sc, a := c.scope, c.repeatedArrival(first)
 	role.again = func() (*GoWork, error) {
-		a.frozen.Rewind()
+		a.frozen.Rewind(!role.keepsAnswers, role.guesses)
 		work, err := c.build(sc, a)
 		switch {
 		case len(work.Needs) > 0, isUnknown(err): // as for a lookup with effects that has other terms now
@@ -187,8 +191,8 @@ func followLocalFiles(w *walker, t *project.Task, sc *scope, o *outcome) {
 	if o.skipped && sc.keywords.DelegateTo != nil {
 		role.awaited = steps[0]
 	}
-	mayChain := role.mayChain
-	role.mayChain = false // another host may run the next task for this one
+	remote := role.remote
+	role.remote = false // another host may run the next task for this one
 	moved := role.noteCount(w.countLocalChanges())
 	if changed && use.fetches {
 		role.changes++
@@ -205,6 +209,7 @@ func followLocalFiles(w *walker, t *project.Task, sc *scope, o *outcome) {
 	for _, s := range steps {
 		b := s.of.built
 		if b.hasEffects {
+			role.unwatched = true
 			continue
 		}
 		before, couldBuild := b.suspect, b.buildErr == nil
@@ -215,10 +220,6 @@ func followLocalFiles(w *walker, t *project.Task, sc *scope, o *outcome) {
 		if changed && use.anyFile {
 			b.scripted = b.suspect
 		}
-		if mayChain {
-			b.unsure = b.unsure.With(b.suspect.Without(before))
-			b.excused = b.latest
-		}
 		if b.buildErr != nil {
 			removed := errors.Is(b.buildErr, fs.ErrNotExist)
 			if !b.untested && use.writes && (use.anyFile || couldBuild && !removed) {
@@ -227,7 +228,11 @@ func followLocalFiles(w *walker, t *project.Task, sc *scope, o *outcome) {
 			continue
 		}
 		counts := b.noteRewrite(w, s.Step, before)
-		role.inDoubt = role.inDoubt || counts && mayChain
+		if counts && remote {
+			b.unsure = b.unsure.With(b.suspect.Without(before))
+			b.excused = b.latest
+			role.inDoubt = true
+		}
 		if !use.anyFile && (counts || changed && !use.writes) {
 			b.accept(b.suspect.Without(before))
 		}
@@ -257,6 +262,16 @@ func (b *builtSteps) noteRewrite(w *walker, s *program.Step, before stepid.Value
 	}
 	b.confirm(w)
 	own = own.Within(b.stale)
+	if len(own) > 0 && !b.role.keepsAnswers {
+		b.role.keepsAnswers = true
+		fromFiles, _, _ := b.difference()
+		if len(own.Within(fromFiles)) == 0 { // it counts with the answer of a command, which therefore stands
+			b.role.changes++
+			b.compare(w)
+			return b.noteRewrite(w, s, before)
+		}
+		b.role.keepsAnswers = false
+	}
 	maps.Copy(b.role.counts, own.NewWords(b.values(b.stepList)))
 	return len(own) > 0
 }
@@ -280,16 +295,15 @@ func checkLocalFiles(c *call) error {
 		return nil
 	}
 	code, b := steps[0], steps[0].of.built
-	code.chained = code.chained && !runsOnThisMachine(c) // a lookahead cannot tell before the first round trip
 	local := hasLocalConnection(c)
 	if !local && !code.endsChain || b.role.awaited != nil || c.scope.handler { // otherwise another host may just have counted with this step
 		b.role.noteCount(c.countLocalChanges())
 	}
 	use := fileUseOf(c.walker, c.task, c.scope)
-	if local && use.alwaysRuns && use.writes {
+	if use.alwaysRuns && use.writes && (local || sharesKernel(c.driver)) {
 		b.role.keepSpare()
 	}
-	b.role.mayChain = !local && !use.fetches && c.run.actions[c.task.Module].run == nil
+	b.role.remote = !local && !use.fetches && c.run.actions[c.task.Module].run == nil
 	if !b.hasEffects && (local || b.role.changes > 0) {
 		usesMore := b.noteIndirectUses(c, code.Step)
 		if usesMore {
@@ -332,13 +346,9 @@ func limitChain(c *call, steps []*goStep) {
 	if !c.isCertain() {
 		return
 	}
-	if runsOnThisMachine(c) {
+	steps[0].endsChain = steps[0].endsChain || runsOnThisMachine(c)
+	if steps[0].endsChain || sharesKernel(c.driver) {
 		c.endChain()
-		steps[0].endsChain = true
-		return
-	}
-	for _, s := range steps {
-		s.chained = true
 	}
 }
 
@@ -374,7 +384,12 @@ func (b *builtSteps) refuse(w *walker, s *goStep, local bool) error {
 }
 
 func warnOfOldFile(w *walker, s *goStep) {
-	w.notice(warning.LocalFile.Labelf("%s: this step may use a local file as it was before the role changed it", lineOfStep(s.Step)))
+	line := lineOfStep(s.Step)
+	if s.Kind == program.Stream { // its caller is in package playbook
+		at := s.of.work.YAML(s.Step).Tasks[0].Place
+		line = fmt.Sprint(w.run.Loader.Shown(at.File), ":", at.Line)
+	}
+	w.notice(warning.LocalFile.Labelf("%s: this step may use a local file as it was before the role changed it", line))
 }
 
 // outdates reports whether a step is out of date. After a script, a typed task is if anything of its line
@@ -389,11 +404,10 @@ func (b *builtSteps) outdates(w *walker, s *goStep) bool {
 		return true
 	}
 	if b.hasEffects { // a confirmation would repeat them
-		return false
+		return !s.restores && b.exceedCounts(b.values(b.counterparts(s.Step)).Within(b.proven))
 	}
 	stale := b.staleAmong(w, b.values(b.counterparts(s.Step)))
 	certain := stale
-	b.role.inDoubt = b.role.inDoubt || s.chained && len(stale) > 0
 	if s.Kind != program.Task && b.role.inDoubt {
 		certain = stale.Without(b.unsure)
 	}
@@ -439,5 +453,6 @@ func (b *builtSteps) checkBranch(c *call) error {
 	if len(b.staleAmong(c.walker, b.values(typed))) > 0 {
 		return errStaleFile
 	}
+	b.proven = b.provenBySpare(c.walker)
 	return nil
 }

@@ -30,7 +30,6 @@ type goStep struct {
 	of        *translator
 	assigned  *vars.Ranked // see [GoWork.AssignedBefore]; may be nil
 	restores  bool         // it is in Rescue, Rollback or Always
-	chained   bool         // a lookahead was certain of it, so it may run in one chain with earlier steps
 	endsChain bool         // see [limitChain]
 
 	notify []value.Node // besides the handlers that its tasks name or inherit

@@ -3,7 +3,6 @@ package vars
 import (
 	"unique"
 
-	"github.com/hrun-dev/hrun/internal/ansible/lookup"
 	"github.com/hrun-dev/hrun/internal/config/roster"
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -21,6 +20,8 @@ type Frozen struct {
 
 	answers  map[string][]*frozenAnswer // in the order of their calls
 	repeated map[string]int             // how many of them, since Rewind
+
+	renews, guesses bool // see Rewind
 }
 
 type (
@@ -37,10 +38,11 @@ type (
 		err              error
 	}
 	frozenAnswer struct {
-		value any
-		err   error
-		reads []pluginRead      // of a filter or a test
-		files lookup.NamedFiles // of a lookup
+		value   any
+		err     error
+		reads   []pluginRead  // of a filter or a test
+		inputs  commandInputs // of a lookup
+		renewed *frozenAnswer // after its inputs have changed; may be nil
 	}
 )
 
@@ -66,7 +68,13 @@ func (f *Frozen) Reset() {
 }
 
 // Rewind must precede each repetition of the evaluations, since equal calls may have had different answers.
-func (f *Frozen) Rewind() { clear(f.repeated) }
+//
+// The options are for a command whose files have changed. Renew gives its new answer, if it only reads. Guess
+// gives any other a made-up answer, which shows what depends on it.
+func (f *Frozen) Rewind(renew, guess bool) {
+	clear(f.repeated)
+	f.renews, f.guesses = renew, guess
+}
 
 func (f *Frozen) keepAnswer(call string, a *frozenAnswer) {
 	if f.answers == nil {

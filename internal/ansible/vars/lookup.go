@@ -12,7 +12,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/controlnode"
 	"github.com/hrun-dev/hrun/internal/ansible/lacking"
 	"github.com/hrun-dev/hrun/internal/ansible/lookup"
-	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/value/source"
@@ -49,8 +48,8 @@ func (v *View) query(at value.Place, plugin string, terms []any, options *jinja.
 	if bridged || strings.HasSuffix(plugin, "env") || !lookup.Pure(plugin) && !isStored {
 		v.varies()
 	}
+	q := request{at: at, plugin: plugin, terms: terms, options: options, bridged: bridged}
 	run := func() ([]any, error) {
-		q := request{at: at, plugin: plugin, terms: terms, options: options, bridged: bridged}
 		if v.recorder() != nil && (bridged || lookup.Outside(plugin) || !lookup.Pure(plugin)) {
 			return v.recordedLookup(q)
 		}
@@ -91,30 +90,13 @@ func (v *View) query(at value.Place, plugin string, terms []any, options *jinja.
 		if tell := v.root.scope.Acts; tell != nil && (bridged || lookup.Acts(plugin)) {
 			tell()
 		}
-		return v.frozenLookup(at, plugin, key)
+		return frozenLookup(v, q, key)
 	}
-	found, err := run()
-	if frozen := v.root.scope.Frozen; frozen != nil {
-		files := lookup.FilesOf(&surroundings{View: v}, plugin, terms)
-		frozen.keepAnswer(key, &frozenAnswer{value: found, err: err, files: files})
-	}
+	found, err := runAndFreeze(v, q, key, run)
 	if err == nil && v.answers != nil {
 		v.answers[key] = found
 	}
 	return found, err
-}
-
-// frozenLookup answers a lookup with effects without running it again.
-func (v *View) frozenLookup(at value.Place, plugin, key string) ([]any, error) {
-	a := v.root.scope.Frozen.nextAnswer(key)
-	if a == nil {
-		return nil, jinja.Unknown{Cause: "the lookup " + plugin}
-	}
-	if a.files.Changed() {
-		const text = "the role keeps the first answer of the lookup %s, although its command names a local file that has changed; use the lookup file"
-		v.run.warn(warning.LocalFile.Label(at.Errorf(text, plugin).Error()))
-	}
-	return a.value.([]any), a.err
 }
 
 // request is a call of a lookup plugin, with final terms.

@@ -1,0 +1,129 @@
+package playbook_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes/playbook"
+)
+
+func buildAndShipName(s shipper) { s.Do(s.build(), s.ship(s.state.Name)) }
+
+func piped(command string) string { return "lookup('pipe', '" + command + "')" }
+
+func TestGoRoleWhoseCommandPrintsAnOldFile(t *testing.T) {
+	for _, expression := range []string{
+		piped("cat built"),
+		piped("cat bui*"),
+		piped("sed -n 1p built"),
+		piped("sh show.sh"),
+		"lookup('pipe', 'grep new built', errors='ignore') or 'none'",
+		"lookup('ansible.builtin.pipe', '/bin/cat ' ~ (playbook_dir ~ '/built') | quote)",
+		"query('lines', 'cat built') | first",
+	} {
+		t.Run(expression, func(t *testing.T) {
+			l := newShipperLab(t, buildAndShipName, "a")
+			l.write("show.sh", "cat built")
+			l.refusesOldFile(withAppName(expression))
+		})
+	}
+	t.Run("with an effect, for YAML", func(t *testing.T) {
+		l := newShipperLab(t, func(s shipper) {
+			s.Do(s.build())
+			playbook.Task(s.Host, s.shell("echo "+s.state.Name+" >a/app"))
+		}, "a")
+		l.refusesOldFile(withAppName(piped("printf x >>calls; cat built")))
+		l.expect(l.read("calls"), "xx") // one for each run
+	})
+}
+
+func TestGoRoleWhoseCommandKeepsItsAnswer(t *testing.T) {
+	for expression, c := range map[string]struct {
+		want  string
+		warns bool
+	}{
+		piped("cat count"):                                    {"1", false},
+		piped("sed -n 1p count"):                              {"1", false},
+		piped("grep -c . built"):                              {"1", false},
+		piped("date +%Y") + " | length":                       {"4", false},
+		piped("openssl rand -hex 2 | wc -l | tr 0 1"):         {"1", false},
+		piped("echo built | xargs cat"):                       {"old", true},
+		piped("ls roles"):                                     {"app", true},
+		piped("sed s/.*/[]/ built") + " | from_json | length": {"0", true},
+	} {
+		t.Run(expression, func(t *testing.T) {
+			l := newShipperLab(t, buildAndShipName, "a")
+			l.ships(withAppName(expression), c.want, c.warns)
+		})
+	}
+}
+
+func TestGoRoleThatRightlyKeepsACommandsAnswer(t *testing.T) {
+	for _, command := range []string{"cat piped", "sed -n 1p piped"} {
+		for name, work := range map[string]func(shipper){
+			"used before the change": func(s shipper) {
+				s.Do(s.ship(s.state.Name))
+				s.Do(s.run("echo 7 >piped"), s.write("done", "yes"))
+			},
+			"removed":      func(s shipper) { s.Do(s.run("mv piped sent"), s.ship(s.state.Name)) },
+			"same content": func(s shipper) { s.Do(s.run("printf 1 >piped"), s.ship(s.state.Name)) },
+			"typed count":  func(s shipper) { s.Do(s.write("piped", s.state.Name), s.ship(s.state.Name)) },
+			"count in YAML": func(s shipper) {
+				playbook.Task(s.Host, s.shell("echo "+s.state.Name+" >piped"))
+				s.Do(s.ship(s.state.Name))
+			},
+		} {
+			t.Run(command+", "+name, func(t *testing.T) {
+				l := newShipperLab(t, work, "a")
+				l.write("piped", "1")
+				l.apply(l.play(withAppName(piped(command) + " | int + 1")))
+				l.expect(l.read("a/app"), "2")
+			})
+		}
+	}
+}
+
+func TestGoRoleWhoseCommandCountsForTwoHosts(t *testing.T) {
+	for _, keyword := range []string{"when: true", "run_once: true", "when: inventory_hostname == 'a'"} {
+		t.Run(keyword, func(t *testing.T) {
+			l := newShipperLab(t, func(s shipper) {
+				const task = "{shell: 'cd %s; echo %s >$$; mv $$ count', delegate_to: localhost, %s}"
+				playbook.Task(s.Host, fmt.Sprintf(task, s.dir, s.state.Name, keyword))
+				s.Do(s.run("touch started"))
+				s.Do(s.ship(s.state.Name))
+			}, "a", "b")
+			l.apply(l.play(withAppName(piped("cat count") + " | int + 1")))
+			l.expect(l.read("a/app")+l.read("b/app"), "22")
+		})
+	}
+}
+
+func TestGoRoleWhoseCommandDoesNotHideAnOldFile(t *testing.T) {
+	for name, work := range map[string]func(shipper){
+		"count": func(s shipper) {
+			playbook.Task(s.Host, s.shell("echo "+s.state.Name+"0 >count; echo NEW | tr A-Z a-z >built"))
+			s.Do(s.ship(s.state.Name + s.text))
+		},
+		"choice": func(s shipper) {
+			s.Do(s.run("echo >>count; echo new >built"))
+			if s.state.Name == "1" {
+				s.Do(s.ship(s.text))
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newShipperLab(t, work, "a")
+			l.fails("out of date", l.play(withAppName(piped("sed -n 1p count"))))
+		})
+	}
+}
+
+func TestGoRoleWhoseCommandsReuseATemporaryFile(t *testing.T) {
+	for _, write := range []string{">tmp", "| dd of=tmp status=none"} {
+		t.Run(write, func(t *testing.T) {
+			l := newShipperLab(t, func(s shipper) { s.Do(s.run("touch started"), s.ship(s.state.Name)) }, "a", "b")
+			l.apply(l.play(withAppName(piped("echo ' ~ inventory_hostname ~ ' "+write) + " ~ " + piped("cat tmp"))))
+			l.expect(l.read("a/app")+l.read("b/app"), "ab")
+		})
+	}
+}
