@@ -241,28 +241,32 @@ func (p *Play) sourceHas(pattern *regexp.Regexp) bool {
 	return false
 }
 
-// passesFile reports whether the source shows that a call gets a value which the build has read from a local file.
-func (p *Play) passesFile(call program.Caller) bool {
-	if call.InHrun() {
-		return false
+// passesFile implements [stepid.FileUse.InSource] for a call, which may be one of After.
+func (p *Play) passesFile(call program.Caller, after bool) func(buildReads bool) bool {
+	type trace struct {
+		file  string
+		reads filetrace.Reads
 	}
-	file, line := call.Position()
-	text := p.readSource(file)
-	lines := program.PerJob(p.Context(), file, func() map[int]bool { return filetrace.Lines(text.own, text.siblings()) })
-	return lines[line]
+	return func(buildReads bool) bool {
+		if call.InHrun() {
+			return false
+		}
+		reads := filetrace.Named
+		if buildReads {
+			reads = filetrace.Possible
+		}
+		file, line := call.Position()
+		text := p.readSource(file)
+		calls := program.PerJob(p.Context(), trace{file, reads}, func() map[filetrace.Call]bool { return filetrace.Calls(text.own, text.siblings(), reads) })
+		return calls[filetrace.Call{Line: line, After: after}]
+	}
 }
 
-// fileUse implements [stepid.Step.FileUse]. The task may be nil.
-func (p *Play) fileUse(task tasks.Task, call program.Caller) stepid.FileUse {
-	if delegated, ok := task.(Delegated); ok {
-		task = delegated.Task
-	}
-	return stepid.FileUse{Task: task, InSource: func() bool { return p.passesFile(call) }}
-}
-
+// fileUseOf implements [stepid.Step.FileUse].
 func (p *Play) fileUseOf(w Work) stepid.FileUse {
-	if w.branch != nil {
-		return p.fileUse(nil, w.caller)
+	use := stepid.FileUse{InSource: p.passesFile(w.caller, w.branch != nil)}
+	if w.branch == nil {
+		use.Task, _ = w.target(inventory.Host{})
 	}
-	return p.fileUse(w.Task, w.caller)
+	return use
 }

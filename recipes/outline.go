@@ -111,7 +111,7 @@ func (h *Host) outline(stageTags []string) (steps []stepid.Step, named []*option
 	for _, hd := range h.Handlers {
 		s := stepid.Step{Host: h.Name, Stage: h.within, Title: hd.marker().String(), Line: h.callerOf(hd).Short()}
 		s.Content = stepid.Of(hd.Name, hd.Action)
-		s.FileUse = h.play.fileUse(nil, h.callerOf(hd))
+		s.FileUse.InSource = h.play.passesFile(h.callerOf(hd), false)
 		steps = append(steps, s)
 	}
 	return steps, named

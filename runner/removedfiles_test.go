@@ -8,6 +8,7 @@ import (
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -35,15 +36,19 @@ func TestRecipeThatRemovesALocalFile(t *testing.T) {
 			t.Parallel()
 			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
 				a.read("input")
+				// The helpers in other test files would count as unknown code.
+				run := func(script sh.Script) tasks.Task {
+					return command.Run{Name: "script", Script: script, Directory: a.dir}
+				}
 				for stage := range strings.SplitSeq(c.stages, ",") {
 					app := a.content()
 					text := string(recipes.Must(os.ReadFile(a.dir + "/dist/app")))
 					steps := map[string]tasks.Task{
-						"compile": a.compile(""),
-						"touch":   a.run("touch other"),
+						"compile": run(sh.Cmd("echo", a.version) + " >dist/app"),
+						"touch":   run("touch other"),
 						"remove":  file.Absent{Path: a.dir + "/input"},
-						"restore": a.run("touch input"),
-						"upload":  a.upload(nil),
+						"restore": run("touch input"),
+						"upload":  file.Upload{Path: a.dir + "/out/app", Source: recipes.Must(file.Local(a.dir + "/dist/app"))},
 					}
 					p.AddError(a.onWeb(p, func(h *recipes.Host) {
 						for name := range strings.FieldsSeq(stage) {

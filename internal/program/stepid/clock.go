@@ -12,13 +12,19 @@ import (
 type Clock struct {
 	since    time.Time
 	minutes  map[string]bool // as four digits, with the hour
+	earlier  map[string]bool // the seconds of the first minute that precede the period, as six digits
 	quarters [15]bool        // the minutes within a quarter of an hour, which are the same in all zones
 	dates    *strings.Replacer
 }
 
 // NewClock returns the clock for a period.
 func NewClock(since, until time.Time) Clock {
-	c := Clock{since: since, minutes: map[string]bool{}}
+	c := Clock{since: since, minutes: map[string]bool{}, earlier: map[string]bool{}}
+	for second := 1; second < since.Second(); second++ { // second 0 may be from a truncated time
+		t := since.Truncate(time.Minute).Add(time.Duration(second) * time.Second)
+		c.earlier[t.Format("150405")] = true
+		c.earlier[t.UTC().Format("150405")] = true
+	}
 	for t := since.Truncate(time.Minute); !t.After(until); t = t.Add(time.Minute) {
 		c.minutes[t.Format("1504")] = true
 		c.minutes[t.UTC().Format("1504")] = true
@@ -54,7 +60,8 @@ func (c Clock) remove(text string) string {
 // from another zone.
 func (c Clock) shows(number string) bool {
 	digits := strings.Join(strings.FieldsFunc(number, func(r rune) bool { return r < '0' || r > '9' }), "")
-	if c.minutes[digits[max(0, len(digits)-4):]] || len(digits) >= 6 && c.minutes[digits[len(digits)-6:len(digits)-2]] {
+	withSeconds := digits[max(0, len(digits)-6):]
+	if c.minutes[digits[max(0, len(digits)-4):]] || len(withSeconds) == 6 && c.minutes[withSeconds[:4]] && !c.earlier[withSeconds] {
 		return true
 	}
 	_, rest, _ := strings.Cut(number, ":")

@@ -43,8 +43,11 @@ type Step struct {
 
 // FileUse tells whether a step may have the content of a local file. The zero value is for one that has none.
 type FileUse struct {
-	Task     any         // nil for a handler, or a function of Host.After
-	InSource func() bool // reports whether the source gives it a value that the build has read from a file
+	Task any // nil for a handler, or a function of Host.After
+
+	// InSource reports whether the source gives it a value that the build has read from a file. If the build
+	// was seen to read data, any value from unknown code counts too.
+	InSource func(buildReads bool) bool
 }
 
 // Describe names the step, its host and its line.

@@ -42,7 +42,7 @@ func (r Reference) differs(ran, sample, wanted []Step) bool {
 	if len(wanted) != len(ran) && len(wanted) != len(sample) {
 		return true
 	}
-	inSource := len(ran) > 0 && ran[0].FileUse.InSource != nil && ran[0].FileUse.InSource()
+	inSource := len(ran) > 0 && ran[0].FileUse.InSource != nil && ran[0].FileUse.InSource(r.Reads)
 	if !inSource && !r.Reads {
 		return false
 	}

@@ -12,7 +12,7 @@ func TestOutdated(t *testing.T) {
 	inSource := true
 	steps := func(texts string) (all []stepid.Step) {
 		for _, text := range strings.FieldsFunc(texts, func(r rune) bool { return r == '|' }) {
-			all = append(all, stepid.Step{Content: stepid.Of(text), FileUse: stepid.FileUse{InSource: func() bool { return inSource }}})
+			all = append(all, stepid.Step{Content: stepid.Of(text), FileUse: stepid.FileUse{InSource: func(bool) bool { return inSource }}})
 		}
 		return all
 	}
@@ -35,6 +35,8 @@ func TestOutdated(t *testing.T) {
 		"varying order":          {"a b", "b a", "b a", false},
 		"filled, and random":     {"key=;kq", "key=;zp", "key=a;mw", true},
 		"time":                   {"at 09:59:31", "at 09:59:31", "at 10:00:02", false},
+		"time before the run":    {"at 09:59:12", "at 09:59:12", "at 09:59:40", true},
+		"truncated time":         {"at 09:59:00", "at 09:59:00", "at 10:00:00", false},
 		"time without a colon":   {"r-095931", "r-095931", "r-100002", false},
 		"left out before sample": {"a|b", "b", "b", false},
 	} {

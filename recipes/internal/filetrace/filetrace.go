@@ -13,9 +13,23 @@ import (
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
-// Lines returns the lines of those calls in a file. For Host.After, only its function counts. Siblings are the
+// Reads says which calls count as reads.
+type Reads int
+
+const (
+	Named    Reads = iota // those of [IsRead]
+	Possible              // also those of unknown code, such as a library or an interface
+)
+
+// Call is the place of a call. Host.After often shares its line with the task that it follows.
+type Call struct {
+	Line  int
+	After bool
+}
+
+// Calls returns those of a file. For Host.After, only its function counts. Siblings are the
 // other files of its directory. Invalid source counts as empty.
-func Lines(source []byte, siblings [][]byte) map[int]bool {
+func Calls(source []byte, siblings [][]byte, reads Reads) map[Call]bool {
 	positions := token.NewFileSet()
 	own := parse(positions, source)
 	files := []*ast.File{own}
@@ -25,26 +39,27 @@ func Lines(source []byte, siblings [][]byte) map[int]bool {
 			files = append(files, other)
 		}
 	}
-	t := trace{namesIn(files), map[name]bool{}, map[name]bool{}, map[name]bool{}}
+	t := trace{namesIn(files), reads, map[name]bool{}, map[name]bool{}, map[name]bool{}, map[name]bool{}}
 	for known := -1; known < t.size(); {
 		known = t.size()
 		inspect(files, t.spread)
 	}
-	lines := map[int]bool{}
+	calls := map[Call]bool{}
 	inspect(files[:1], func(n ast.Node, around []ast.Node) {
 		call, ok := n.(*ast.CallExpr)
 		if !ok {
 			return
 		}
 		args := call.Args
-		if lastWord(call.Fun) == "After" && len(args) == 2 {
+		after := lastWord(call.Fun) == "After" && len(args) == 2
+		if after {
 			args = args[1:]
 		}
 		if slices.ContainsFunc(args, func(arg ast.Expr) bool { return t.holds(arg, around) }) {
-			lines[positions.Position(call.Lparen).Line] = true
+			calls[Call{positions.Position(call.Lparen).Line, after}] = true
 		}
 	})
-	return lines
+	return calls
 }
 
 func parse(positions *token.FileSet, source []byte) *ast.File {
@@ -73,6 +88,8 @@ func IsRead(call *ast.CallExpr) bool {
 // trace grows until no node adds to it.
 type trace struct {
 	names
+	counted  Reads
+	known    map[name]bool // variables whose methods are known; see [trace.isKnown]
 	holders  map[name]bool // that have such a value; for a function, it uses one from outside
 	readers  map[name]bool // functions that read a file when they are called
 	building map[name]bool // functions that a build calls
@@ -83,6 +100,9 @@ func (t trace) size() int { return len(t.holders) + len(t.readers) + len(t.build
 func (t trace) spread(n ast.Node, around []ast.Node) {
 	t.spreadToFunctions(n, around)
 	assign := func(to name, value ast.Node) {
+		if t.counted == Possible && t.isKnown(value, around) {
+			t.known[to] = true
+		}
 		isValue := to.word != "" && to.word != "_" && to.word != "err"
 		if isValue && !t.holders[to] && t.holds(value, around) {
 			t.holders[to] = true
@@ -143,7 +163,13 @@ func (t trace) reads(n ast.Node, around []ast.Node) bool {
 		return false
 	}
 	isEmbedded := func(arg ast.Expr) bool { return t.types[name{word: lastWord(arg)}] == "FS" }
-	if f, ok := call.Fun.(*ast.SelectorExpr); ok && t.isPackage(f.X, around) {
+	f, qualified := call.Fun.(*ast.SelectorExpr)
+	switch {
+	case qualified && isEmbedded(f.X):
+		return false
+	case t.counted == Possible && t.isUnknown(call, around):
+		return !slices.ContainsFunc(call.Args, isEmbedded)
+	case qualified && t.isPackage(f.X, around):
 		return IsRead(call) && !slices.ContainsFunc(call.Args, isEmbedded)
 	}
 	return t.readers[t.of(call.Fun, around)]

@@ -43,6 +43,7 @@ func (a *App) Build(p *recipes.Play) error {
 		h.Do(raw, version(), current(), h.Name) // no
 	})
 	h.After(other, a.then) // yes
+	h.After(h.Task(raw), report) // no
 	install("app", raw)
 	p.On("web", role{Text: raw, Name: raw})
 }
@@ -59,12 +60,52 @@ func (r role) On(h *recipes.Host) {
 }
 `
 
-func TestLines(t *testing.T) {
-	found := Lines([]byte(recipe), [][]byte{[]byte(sibling), []byte("not Go")})
-	for i, line := range strings.Split(recipe, "\n") {
-		_, want, marked := strings.Cut(line, " // ")
-		if marked && found[i+1] != (want == "yes") {
-			t.Errorf("got %v for %s", found[i+1], line)
+const withUnknownCode = `package app
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	clock "time"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"shop/strings"
+)
+
+func (a *App) Build(p *recipes.Play) error {
+	h.Do(version()) // yes
+	h.Do(strings.Settings()) // yes
+	h.Do(strings.Decode[T]("conf")) // yes
+	h.Do(os.Stat("conf")) // yes
+	h.Do(a.Store.Get("conf")) // yes
+	h.Do(a.fetch()) // yes
+	store, get := a.Store, a.Getter
+	h.Do(store.Get("conf")) // yes
+	h.Do(get()) // yes
+	h.Do(fmt.Sprint(len(a.Name), rand.Int()), os.Getenv("USER"), clock.Now().UTC(), a.Timeout.String()) // no
+	h.Do(a.label(), string(a.Name), templates.ReadFile("conf")) // no
+	for _, host := range recipes.Must(p.Inventory.Group("db")) {
+		h.Do(host.Var("port")) // no
+	}
+	h.After(step, func(h *recipes.Host, r recipes.Result) error { // no
+		h.Do(store.Get("conf")) // no
+	})
+}
+
+func (a *App) fetch() string { return a.Store.Get("conf") }
+
+func (a *App) label() string { return fmt.Sprint(a.Name) }
+`
+
+func TestCalls(t *testing.T) {
+	for reads, source := range map[Reads]string{Named: recipe, Possible: withUnknownCode} {
+		found := Calls([]byte(source), [][]byte{[]byte(sibling), []byte("not Go")}, reads)
+		for i, line := range strings.Split(source, "\n") {
+			_, want, marked := strings.Cut(line, " // ")
+			got := found[Call{i + 1, strings.Contains(line, "After")}]
+			if marked && got != (want == "yes") {
+				t.Errorf("got %v for %s", got, line)
+			}
 		}
 	}
 }

@@ -79,13 +79,17 @@ func (all names) of(e ast.Node, around []ast.Node) name {
 		}
 		return name{word: e.Name}
 	case *ast.SelectorExpr:
-		if !slices.Contains([]string{"Host", "Play", "Result", "Answer"}, all.types[all.of(e.X, around)]) {
+		if !all.isOfHrun(all.of(e.X, around)) {
 			return name{word: "." + e.Sel.Name}
 		}
 	case *ast.IndexExpr:
 		return all.of(e.X, around)
 	}
 	return name{}
+}
+
+func (all names) isOfHrun(variable name) bool {
+	return slices.Contains([]string{"Host", "Play", "Result", "Answer"}, all.types[variable])
 }
 
 func (all names) isPackage(e ast.Expr, around []ast.Node) bool {

@@ -106,7 +106,7 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 	}
 	b.last = play
 	b.sideBuilt = false
-	b.late = lateWork{first: len(b.done), spare: &sideBuild{Play: b.spare}}
+	b.late = lateWork{first: len(b.done), reads: b.readingBuilds > 0, spare: &sideBuild{Play: b.spare}}
 	b.uncompared = nil
 	b.early.forget()
 	b.collected.Keep()

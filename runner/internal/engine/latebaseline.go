@@ -120,14 +120,14 @@ func (l *lateCheck) reportUntestable() {
 		sendsUnseen := fn.Source == nil && l.reads && slices.ContainsFunc(fn.Added(), maySend)
 		switch {
 		case fn.CleansUp: // it may put back old content
-			if written && (fn.HoldsFile() || sendsUnseen) {
+			if written && (fn.HoldsFile(l.reads) || sendsUnseen) {
 				l.run.events.Warn(warning.LocalFile.Labelf("%s: this function of After may have used a local file as it was before a change", fn.Line))
 			}
-		case written && fn.HoldsFile():
+		case written && fn.HoldsFile(l.reads):
 			l.errAtEnd = cmp.Or(l.errAtEnd, fmt.Errorf("%s; read the file inside the function, or %s", problem, lockHint))
 		case written && sendsUnseen:
 			l.errAtEnd = cmp.Or(l.errAtEnd, fmt.Errorf("%s; deploy the source with the program, or %s", problem, lockHint))
-		case len(fn.Added()) > 0, l.reads, fn.HoldsFile():
+		case len(fn.Added()) > 0, l.reads && fn.Source == nil, fn.HoldsFile(l.reads):
 			l.run.events.Warn(warning.LocalFile.Labelf("%s; %s", problem, lockHint))
 		}
 	}

@@ -53,8 +53,10 @@ func (l *lateCheck) skips(b converge.LocalBranch) bool {
 
 // verify returns an error if a function has used an outdated file.
 func (l *lateCheck) verify(ctx context.Context) error {
-	lacksSource := l.skipped || slices.ContainsFunc(l.untestable, func(fn *program.AfterFunc) bool { return fn.Source == nil })
-	if lacksSource && (l.late.written || len(l.inputWrites()) > 0) {
+	hidesReads := l.skipped || slices.ContainsFunc(l.untestable, func(fn *program.AfterFunc) bool {
+		return fn.Source == nil || !fn.HoldsFile(false) && fn.HoldsFile(true)
+	})
+	if hidesReads && (l.late.written || len(l.inputWrites()) > 0) {
 		l.reads = l.probeForReads()
 	}
 	l.collected.Revert()

@@ -19,6 +19,7 @@ import (
 // lateWork is what a run knows of those functions in the running build.
 type lateWork struct {
 	first   int        // the index of the build's first stage
+	reads   bool       // it may have read a file
 	written bool       // an earlier stage of it has [comparison.inputWrites]
 	spare   *sideBuild // see [builder.needsSpare]
 	changed *sideBuild // from after the last change in an earlier stage; may be nil

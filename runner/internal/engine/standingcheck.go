@@ -74,7 +74,7 @@ func (b *builder) doubtedWork(r *reference, of *sideBuild) (list stepList) {
 		sites := l.testableSites()
 		maps.DeleteFunc(sites, func(at site, _ bool) bool { return !b.standing.chose && !b.standing.doubted[at] })
 		for _, fn := range l.called {
-			if sourceOf(fn).UsesUp && !fn.HoldsFile() { // each call may wait for a channel
+			if sourceOf(fn).UsesUp && !fn.HoldsFile(false) { // each call may wait for a channel
 				delete(sites, site{fn.Host, fn.Line})
 			}
 		}
@@ -96,6 +96,6 @@ func (b *builder) hidesLoop(renewed *sideBuild) bool {
 // onlyChosen returns a test for the steps that seem to send no file, and whose lines are not wanted. The recipe
 // has then tested for a file twice, as in "make the key if it is missing; announce it if it is missing".
 func (b *builder) onlyChosen(wanted []stepid.Step) func(stepid.Step) bool {
-	count, sends := excess(wanted, nil), b.seemsToSend()
+	count, sends := excess(wanted, nil), b.seemsToSend(b.late.reads)
 	return func(s stepid.Step) bool { return count[site{s.Host, s.Line}] == 0 && !sends(s) }
 }

@@ -86,21 +86,22 @@ func (c *comparison) noteUncompared(steps []stepid.Step) {
 	}
 }
 
-// maySend reports whether a step writes a whole file, or its source shows that it passes one on.
+// maySend reports whether a step writes a whole file, or its source shows that it may pass one on. It is for
+// a build that reads files.
 func maySend(s stepid.Step) bool {
 	task, isTask := s.FileUse.Task.(tasks.Task)
 	if s.FileUse.InSource == nil || isTask && !localuse.MaySend(task) {
 		return false
 	}
-	return localuse.SendsFile(task) || s.FileUse.InSource()
+	return localuse.SendsFile(task) || s.FileUse.InSource(true)
 }
 
 // seemsToSend returns a test that is like maySend, but needs some sign of a local file or a listing.
-func (b *builder) seemsToSend() func(stepid.Step) bool {
+func (b *builder) seemsToSend(buildReads bool) func(stepid.Step) bool {
 	mayLoop := program.OutlineOf(b.last.Context()).ListsDirectories()
 	return func(s stepid.Step) bool {
 		task, _ := s.FileUse.Task.(tasks.Task)
-		return localuse.CopiesLocalFiles(task) || mayLoop && maySend(s) || s.FileUse.InSource != nil && s.FileUse.InSource()
+		return localuse.CopiesLocalFiles(task) || mayLoop && localuse.SendsFile(task) || s.FileUse.InSource != nil && s.FileUse.InSource(buildReads)
 	}
 }
 

@@ -1,0 +1,73 @@
+package filetrace
+
+import (
+	"go/ast"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+)
+
+// Code outside the package may read a file under any name. So this file lists the calls that do not, and takes
+// all others for unknown.
+
+var (
+	// knownPackage matches the import paths whose reads [IsRead] finds.
+	knownPackage = lazyregexp.New(`^(github\.com/hrun-dev/hrun|bytes|cmp|context|crypto/(md5|rand|sha\d+)|encoding|errors|fmt|` +
+		`maps|math|net/netip|net/url|path|regexp|slices|sort|strconv|strings|sync|time|unicode)(/|$)`)
+
+	// onlyComputes matches the names that count as known anywhere.
+	onlyComputes = lazyregexp.New(`^(Error|Format|Getenv|JoinHostPort|Reveal|Seconds|String)$`)
+
+	majorVersion = lazyregexp.New(`/v\d+$`)
+)
+
+// isUnknown reports whether the source does not show what a call does.
+func (t trace) isUnknown(call *ast.CallExpr, around []ast.Node) bool {
+	callee := t.of(call.Fun, around)
+	isOwn := len(t.functions[callee]) > 0
+	function := ast.Unparen(call.Fun)
+	if generic, ok := function.(*ast.IndexExpr); ok {
+		function = generic.X
+	}
+	switch f := function.(type) {
+	case *ast.Ident: // without a declaration, it is a type or built in
+		_, isVariable := t.types[callee]
+		return isVariable && !isOwn
+	case *ast.SelectorExpr:
+		isOwn = isOwn && !t.isPackage(f.X, around)
+		return !isOwn && !onlyComputes().MatchString(f.Sel.Name) && !t.isKnown(f.X, around)
+	}
+	return false
+}
+
+// isKnown reports whether an expression is a known package, or a value from one.
+func (t trace) isKnown(e ast.Node, around []ast.Node) bool {
+	switch e := e.(type) {
+	case *ast.CallExpr:
+		return t.isKnown(e.Fun, around)
+	case *ast.IndexExpr:
+		return t.isKnown(e.X, around)
+	case *ast.SelectorExpr:
+		return t.isKnown(e.X, around)
+	case *ast.Ident:
+		if t.isPackage(e, around) {
+			return importsKnown(around[0].(*ast.File), e.Name)
+		}
+		variable := t.of(e, around)
+		return t.known[variable] || t.isOfHrun(variable)
+	}
+	return false
+}
+
+func importsKnown(file *ast.File, word string) bool {
+	return slices.ContainsFunc(file.Imports, func(i *ast.ImportSpec) bool {
+		imported := majorVersion().ReplaceAllString(strings.Trim(i.Path.Value, `"`), "")
+		local := path.Base(imported)
+		if i.Name != nil {
+			local = i.Name.Name
+		}
+		return local == word && knownPackage().MatchString(imported)
+	})
+}
