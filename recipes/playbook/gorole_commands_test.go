@@ -127,3 +127,13 @@ func TestGoRoleWhoseCommandsReuseATemporaryFile(t *testing.T) {
 		})
 	}
 }
+
+func TestGoRoleWhoseCommandRemovesItsFile(t *testing.T) {
+	l := newShipperLab(t, func(s shipper) {
+		s.Do(s.ship(s.state.Name))
+		s.Do(s.run("printf next >token"), s.write("done", "yes"))
+	}, "a")
+	l.write("token", "first")
+	l.apply(l.play(withAppName(piped("cat token; rm token"))))
+	l.expect(l.read("a/app")+" "+l.read("token"), "first next")
+}

@@ -19,10 +19,10 @@ import (
 
 // commandInputs is what the commands of a pipe or lines lookup read.
 type commandInputs struct {
-	digests  map[string]string // of the paths that they name; see [Run.digest]
-	files    []string          // those that are not just a word among the arguments
-	hidden   bool              // they may read more
-	mayWrite bool              // so they must not run again
+	digests    map[string]string // of the paths that they name; see [Run.digest]
+	files      []string          // those that are not just a word among the arguments
+	hidden     bool              // they may read more
+	hasEffects bool              // so they must not run again
 }
 
 func inputsOf(v *View, q request) commandInputs {
@@ -45,7 +45,7 @@ func inputsOf(v *View, q request) commandInputs {
 				in.files = append(in.files, path)
 			}
 		}
-		in.mayWrite = in.mayWrite || footprint.MayWrite(command)
+		in.hasEffects = in.hasEffects || !footprint.OnlyReads(command)
 	}
 	return in
 }
@@ -91,7 +91,7 @@ func runAndFreeze(v *View, q request, key string, run func() ([]any, error)) ([]
 	}
 	in := inputsOf(v, q)
 	found, err := run()
-	if in.mayWrite {
+	if in.hasEffects {
 		before := in
 		in = inputsOf(v, q)
 		for _, path := range in.changedSince(before) {
@@ -114,9 +114,9 @@ func frozenLookup(v *View, q request, key string) ([]any, error) {
 	inDoubt := len(changed) > 0
 	changed = slices.DeleteFunc(changed, func(path string) bool {
 		temporary, _ := v.run.temporary.get(path)
-		return temporary || now.mayWrite && !slices.Contains(now.files, path)
+		return temporary || now.hasEffects && !slices.Contains(now.files, path)
 	})
-	if len(changed) > 0 && !now.mayWrite && (a.renewed == nil || len(now.changedSince(a.renewed.inputs)) > 0) {
+	if len(changed) > 0 && !now.hasEffects && (a.renewed == nil || len(now.changedSince(a.renewed.inputs)) > 0) {
 		found, err := lookup.Run(&surroundings{View: v}, q.plugin, q.terms, q.options)
 		a.renewed = &frozenAnswer{value: found, err: err, inputs: now}
 	}
