@@ -15,25 +15,21 @@ func TestGoRoleWhoseCommandPrintsAnOldFile(t *testing.T) {
 	for _, expression := range []string{
 		piped("cat built"),
 		piped("cat bui*"),
-		piped("sed -n 1p built"),
-		piped("sh show.sh"),
 		"lookup('pipe', 'grep new built', errors='ignore') or 'none'",
 		"lookup('ansible.builtin.pipe', '/bin/cat ' ~ (playbook_dir ~ '/built') | quote)",
 		"query('lines', 'cat built') | first",
 	} {
 		t.Run(expression, func(t *testing.T) {
 			l := newShipperLab(t, buildAndShipName, "a")
-			l.write("show.sh", "cat built")
 			l.refusesOldFile(withAppName(expression))
 		})
 	}
-	t.Run("with an effect, for YAML", func(t *testing.T) {
+	t.Run("for YAML", func(t *testing.T) {
 		l := newShipperLab(t, func(s shipper) {
 			s.Do(s.build())
 			playbook.Task(s.Host, s.shell("echo "+s.state.Name+" >a/app"))
 		}, "a")
-		l.refusesOldFile(withAppName(piped("printf x >>calls; cat built")))
-		l.expect(l.read("calls"), "xx") // one for each run
+		l.refusesOldFile(withAppName(piped("cat built")))
 	})
 }
 
@@ -42,14 +38,15 @@ func TestGoRoleWhoseCommandKeepsItsAnswer(t *testing.T) {
 		want  string
 		warns bool
 	}{
-		piped("cat count"):                                    {"1", false},
-		piped("sed -n 1p count"):                              {"1", false},
-		piped("grep -c . built"):                              {"1", false},
-		piped("date +%Y") + " | length":                       {"4", false},
-		piped("openssl rand -hex 2 | wc -l | tr 0 1"):         {"1", false},
-		piped("echo built | xargs cat"):                       {"old", true},
-		piped("ls roles"):                                     {"app", true},
-		piped("sed s/.*/[]/ built") + " | from_json | length": {"0", true},
+		piped("cat count"):                            {"1", false},
+		piped("sed -n 1p count"):                      {"1", false},
+		piped("grep -c . built"):                      {"1", false},
+		piped("date +%Y") + " | length":               {"4", false},
+		piped("openssl rand -hex 2 | wc -l | tr 0 1"): {"1", false},
+		piped("echo built | xargs cat"):               {"old", true},
+		piped("ls roles"):                             {"app", true},
+		piped("sed -n 1p built"):                      {"old", true},
+		piped("whoami") + " is string | int":          {"1", false},
 	} {
 		t.Run(expression, func(t *testing.T) {
 			l := newShipperLab(t, buildAndShipName, "a")

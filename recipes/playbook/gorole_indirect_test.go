@@ -1,13 +1,11 @@
 package playbook_test
 
 import (
-	"crypto/rand"
 	"fmt"
 	"os"
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
@@ -120,7 +118,7 @@ func TestGoRoleWhoseCommandPrintsACounter(t *testing.T) {
 func TestGoRoleWhoseBranchHasEffects(t *testing.T) {
 	const play = "\nroles: [app]"
 	// After a script, further calls look for typed tasks that differ.
-	for kind, maxCalls := range map[string]int64{"built before": 0, "built inside": 2, "added once": 5, "typed change": 2} {
+	for kind, maxCalls := range map[string]int64{"built before": 2, "built inside": 2, "added once": 5, "typed change": 2} {
 		t.Run(kind, func(t *testing.T) {
 			var calls atomic.Int64
 			l := withVisibleRead(newLab(t, "a"), func(s shipper) {
@@ -144,10 +142,6 @@ func TestGoRoleWhoseBranchHasEffects(t *testing.T) {
 					return nil
 				})
 			})
-			if kind == "built before" {
-				l.refusesOldFile(play)
-				return
-			}
 			l.ships(play, "old", true)
 			if n := calls.Load(); n > maxCalls {
 				t.Errorf("the function has had %d calls", n)
@@ -170,30 +164,7 @@ func TestGoRoleWhoseBranchHasEffectsAndHidesItsFile(t *testing.T) {
 	})
 	l.ships(withAppName("lookup('file', 'count', errors='ignore') or 'none'"), "none", false)
 	l.write("built", "old")
-	l.write("a/app", "")
-	l.refusesOldFile(withAppName("lookup('file', 'built')"))
-}
-
-func TestGoRoleWhoseBranchDiffersForAnotherReason(t *testing.T) {
-	for _, reason := range []string{"first call", "chance", "clock", "count"} {
-		t.Run(reason, func(t *testing.T) {
-			var calls atomic.Int64
-			l := newShipperLab(t, func(s shipper) {
-				built := time.Now().Unix()
-				count := playbook.Task(s.Host, s.shell(fmt.Sprintf("sleep 1; echo %d >count", s.count+1)))
-				s.After(count, func(h *recipes.Host, _ recipes.Result) error {
-					values := map[string]any{"first call": calls.Add(1) == 1, "chance": rand.Text(), "clock": built, "count": s.count + 1}
-					playbook.Task(h, s.shell(fmt.Sprint("echo done >a/app #", values[reason])))
-					return nil
-				})
-			}, "a")
-			l.apply(l.play("\nroles: [app]"))
-			l.expect(l.read("a/app"), "done")
-			if n := calls.Load(); n > 5 {
-				t.Errorf("the function has had %d calls", n)
-			}
-		})
-	}
+	l.ships(withAppName("lookup('file', 'built')"), "old", true)
 }
 
 func TestGoRoleThatChangesThisMachineOverSSH(t *testing.T) {

@@ -42,7 +42,6 @@ type builtSteps struct {
 	scripted stepid.Values // those that were suspect after a step with [fileUse.anyFile]
 	accepted stepid.Values // new because the role has counted, or removed a file
 	unsure   stepid.Values // new after a script that has counted over a connection
-	proven   stepid.Values // see [builtSteps.provenBySpare]
 	excused  stepList      // latest, as of the last step whose new values were accepted or unsure
 
 	indirect map[variableUse]bool // see [builtSteps.noteIndirectUses]
@@ -63,17 +62,16 @@ type builtRole struct {
 
 	conceal func(string)
 
-	keepsAnswers, guesses bool // for the next build; see [vars.Frozen.Rewind]
+	keepsAnswers bool // of commands, since it counts with one; see [vars.Frozen.Rewind]
 
-	seen      int64           // the last result of [walker.countLocalChanges]
-	changes   int             // how often local files may have changed
-	scripts   int             // how often one of its own steps with [fileUse.anyFile] was the cause
-	written   bool            // one of those may have written a file
-	awaited   *goStep         // a delegated step that it has skipped, and another host may be running; may be nil
-	remote    bool            // the current task does not have a local connection
-	inDoubt   bool            // such a task has counted
-	unwatched bool            // a branch with side effects has made a change, and may have counted
-	counts    map[string]bool // the words that a new build has because the role rewrites a file from its content
+	seen    int64           // the last result of [walker.countLocalChanges]
+	changes int             // how often local files may have changed
+	scripts int             // how often one of its own steps with [fileUse.anyFile] was the cause
+	written bool            // one of those may have written a file
+	awaited *goStep         // a delegated step that it has skipped, and another host may be running; may be nil
+	remote  bool            // the current task does not have a local connection
+	inDoubt bool            // such a task has counted
+	counts  map[string]bool // the words that a new build has because the role rewrites a file from its content
 }
 
 // takenBranch is a call of a function of Host.After.
@@ -86,7 +84,7 @@ type takenBranch struct {
 
 // expand calls the function as some build has it.
 func (t *takenBranch) expand(work *GoWork, branch *program.Branch, r program.Result) (program.Expansion, error) {
-	t.arrival.frozen.Rewind(!t.added.role.keepsAnswers, t.added.role.guesses)
+	t.arrival.frozen.Rewind(!t.added.role.keepsAnswers)
 	return work.Expand(branch, r, t.arrival)
 }
 
@@ -116,7 +114,7 @@ func (c *call) watchRole(work *GoWork, first Arrival, seen int64) *builtSteps {
 	role := &builtRole{at: time.Now(), seen: seen, counts: map[string]bool{}, conceal: c.run.conceal}
 	sc, a := c.scope, c.repeatedArrival(first)
 	role.again = func() (*GoWork, error) {
-		a.frozen.Rewind(!role.keepsAnswers, role.guesses)
+		a.frozen.Rewind(!role.keepsAnswers)
 		work, err := c.build(sc, a)
 		switch {
 		case len(work.Needs) > 0, isUnknown(err): // as for a lookup with effects that has other terms now
@@ -209,7 +207,6 @@ func followLocalFiles(w *walker, t *project.Task, sc *scope, o *outcome) {
 	for _, s := range steps {
 		b := s.of.built
 		if b.hasEffects {
-			role.unwatched = true
 			continue
 		}
 		before, couldBuild := b.suspect, b.buildErr == nil
@@ -300,7 +297,7 @@ func checkLocalFiles(c *call) error {
 		b.role.noteCount(c.countLocalChanges())
 	}
 	use := fileUseOf(c.walker, c.task, c.scope)
-	if use.alwaysRuns && use.writes && (local || sharesKernel(c.driver)) {
+	if local && use.alwaysRuns && use.writes {
 		b.role.keepSpare()
 	}
 	b.role.remote = !local && !use.fetches && c.run.actions[c.task.Module].run == nil
@@ -404,7 +401,7 @@ func (b *builtSteps) outdates(w *walker, s *goStep) bool {
 		return true
 	}
 	if b.hasEffects { // a confirmation would repeat them
-		return !s.restores && b.exceedCounts(b.values(b.counterparts(s.Step)).Within(b.proven))
+		return false
 	}
 	stale := b.staleAmong(w, b.values(b.counterparts(s.Step)))
 	certain := stale
@@ -453,6 +450,5 @@ func (b *builtSteps) checkBranch(c *call) error {
 	if len(b.staleAmong(c.walker, b.values(typed))) > 0 {
 		return errStaleFile
 	}
-	b.proven = b.provenBySpare(c.walker)
 	return nil
 }

@@ -2,7 +2,6 @@ package interp
 
 import (
 	"slices"
-	"time"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -28,13 +27,6 @@ func (l stepList) only(keep func(*program.Step) bool) stepList {
 }
 
 func (l stepList) size() int { return len(slices.Collect(program.Walk(l.steps...))) }
-
-func (l stepList) lines() (all []program.Caller) {
-	for s := range program.Walk(l.steps...) {
-		all = append(all, s.Caller)
-	}
-	return all
-}
 
 // textsByLine returns the data of the steps of each line.
 func (b *builtSteps) textsByLine(l stepList) map[string][][]string {
@@ -138,14 +130,7 @@ func (b *builtSteps) counterparts(s *program.Step) stepList {
 // difference returns the values that are new. If a line is gone for any output, the role's first choice stands.
 // With an error, a branch may still have the steps from another call of its function.
 func (b *builtSteps) difference() (stepid.Values, stepList, error) {
-	impure := func(t *takenBranch) bool { return !t.step.Branch.Source.Pure } // it must not get a made-up answer
-	b.role.guesses = !b.role.keepsAnswers && (b.branch == nil || !slices.ContainsFunc(b.role.taken, impure))
 	list, err := b.rebuild(nil)
-	rejected := b.role.guesses && (list.work == nil || !slices.Equal(list.lines(), b.lines())) // other steps would hide an old file
-	b.role.guesses = false
-	if rejected {
-		list, err = b.rebuild(nil)
-	}
 	if list.work == nil {
 		list = b.callAgain()
 	}
@@ -258,35 +243,11 @@ func (b *builtSteps) lasting(w *walker, v stepid.Values) stepid.Values {
 	return v.Without(sampled)
 }
 
-// provenBySpare returns the new values of a branch with side effects that only a file explains. It keeps calling
-// the function only while that is likely, and so the run is about to fail.
-func (b *builtSteps) provenBySpare(w *walker) stepid.Values {
-	if !b.hasEffects || b.role.spare == nil || b.role.unwatched || b.role.inDoubt || b.branch.step.restores || !b.exceedCounts(b.suspect) {
-		return nil
-	}
-	old, _ := b.replay(b.role.spare, nil)
-	if old.size() != b.size() || len(b.newIn(old)) > 0 {
-		return nil
-	}
-	time.Sleep(time.Second) // so that one call rules out the clock
-	v := b.suspect
-	for range stepid.Confirmations(w.ctx) {
-		again, _, _ := b.difference()
-		v = v.Within(again)
-		if len(v) == 0 {
-			break
-		}
-	}
-	return v
-}
-
-// keepSpare precedes a change of the control node. If a branch takes a sample or has effects, it makes a build that
-// has the old files, and will call that branch when the new builds do. It then differs from those only by the files.
+// keepSpare precedes a change of the control node. If a branch takes a sample, it makes a build that has the
+// old files, and will take its samples when the new builds do. It then differs from those only by the files.
 func (r *builtRole) keepSpare() {
-	needs := func(s *program.Step) bool {
-		return s.Branch != nil && (s.Branch.Source.Samples || !s.Branch.Source.Pure)
-	}
-	if r.spare == nil && len(r.own.only(needs).steps) > 0 {
+	samples := func(s *program.Step) bool { return s.Branch != nil && s.Branch.Source.Samples }
+	if r.spare == nil && len(r.own.only(samples).steps) > 0 {
 		r.spare, _ = r.again() // see fromSamples for a role without one
 	}
 }

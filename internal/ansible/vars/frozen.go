@@ -4,6 +4,7 @@ import (
 	"unique"
 
 	"github.com/hrun-dev/hrun/internal/config/roster"
+	"github.com/hrun-dev/hrun/internal/localos/filestamp"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -21,7 +22,7 @@ type Frozen struct {
 	answers  map[string][]*frozenAnswer // in the order of their calls
 	repeated map[string]int             // how many of them, since Rewind
 
-	renews, guesses bool // see Rewind
+	renews bool // see Rewind
 }
 
 type (
@@ -40,9 +41,9 @@ type (
 	frozenAnswer struct {
 		value   any
 		err     error
-		reads   []pluginRead  // of a filter or a test
-		inputs  commandInputs // of a lookup
-		renewed *frozenAnswer // after its inputs have changed; may be nil
+		reads   []pluginRead               // of a filter or a test
+		stamps  map[string]filestamp.Stamp // of the files that a command names
+		renewed *frozenAnswer              // after those have changed; may be nil
 	}
 )
 
@@ -68,12 +69,10 @@ func (f *Frozen) Reset() {
 }
 
 // Rewind must precede each repetition of the evaluations, since equal calls may have had different answers.
-//
-// The options are for a command whose files have changed. Renew gives its new answer, if it only reads. Guess
-// gives any other a made-up answer, which shows what depends on it.
-func (f *Frozen) Rewind(renew, guess bool) {
+// With renew, a command that only reads gives its new answer once its files have changed.
+func (f *Frozen) Rewind(renew bool) {
 	clear(f.repeated)
-	f.renews, f.guesses = renew, guess
+	f.renews = renew
 }
 
 func (f *Frozen) keepAnswer(call string, a *frozenAnswer) {

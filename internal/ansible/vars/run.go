@@ -84,8 +84,7 @@ type Run struct {
 	hosts      hostNames
 
 	states    table[string, State]
-	digests   table[string, string] // see [Run.digest]
-	temporary table[string, bool]   // the files that the lookups of Go roles have written
+	written   table[string, bool] // the files that the lookups of Go roles have written
 	warned    table[string, bool]
 	decrypted table[string, bool]            // the text of each !vault value that has been read
 	marks     table[string, *atomic.Uint32]  // see [Run.Mark]

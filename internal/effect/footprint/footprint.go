@@ -32,21 +32,9 @@ func In(dir, script string) effect.Effects {
 }
 
 // MayWrite reports false if a script only reads, prints, removes files and makes directories.
-func MayWrite(script string) bool { return contentOf(script).writes() }
-
-// OnlyReads reports whether a script surely does no more than read and print, so that it is safe to repeat.
-func OnlyReads(script string) bool {
-	f := contentOf(script)
-	return !f.writes() && !f.altersNames
-}
-
-func contentOf(script string) *finder {
-	f := &finder{onlyContent: true}
+func MayWrite(script string) bool {
+	f := finder{onlyContent: true}
 	f.script(script, maxNesting)
-	return f
-}
-
-func (f *finder) writes() bool {
 	return f.opaque || slices.ContainsFunc(f.alters, func(r effect.Resource) bool { return r.Kind != effect.Mentioned })
 }
 
@@ -59,7 +47,6 @@ type finder struct {
 	added         []string // the files that it creates or appends to
 	claiming      bool     // see [finder.claim]
 	onlyContent   bool     // see [MayWrite]
-	altersNames   bool     // with onlyContent: it removes a file or makes a directory
 	overwriting   bool     // see [Overwrites]
 	opaque        bool
 	lists         bool // it looks at things that a new package adds to, such as a directory or the accounts
@@ -123,7 +110,6 @@ func (f *finder) call(argv []string, depth int) {
 		return
 	}
 	if f.onlyContent && (program == "mkdir" || onlyRemoves(program, args)) {
-		f.altersNames = true
 		return
 	}
 	if f.onlyContent && slices.Contains([]string{"awk", "sed", "uniq"}, program) { // an argument may name their output
@@ -161,7 +147,6 @@ func (f *finder) call(argv []string, depth int) {
 		f.read(operands)
 		f.opaque = f.opaque || program == "awk" && slices.ContainsFunc(args, awkReadsMore().MatchString)
 	case "sort":
-		f.opaque = f.opaque || has("--output")
 		if hasOption(args, "o") {
 			f.write(effect.Path, operands)
 		}

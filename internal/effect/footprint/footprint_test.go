@@ -128,21 +128,3 @@ func TestWhatAScriptOverwrites(t *testing.T) {
 		}
 	}
 }
-
-func TestOnlyReads(t *testing.T) {
-	for script, want := range map[string]bool{
-		"cat a | grep b 2>/dev/null": true,
-		"cat a; rm a":                false,
-		`echo "$(rm "$a")"`:          false,
-		"mkdir lock && cat a":        false,
-		"find . -delete":             false,
-		`cat a >>"$log"`:             false,
-		"sort -o a a":                false,
-		"sort --output=a <b":         false,
-		"./show a":                   false,
-	} {
-		if OnlyReads(script) != want {
-			t.Errorf("%s: want %v", script, want)
-		}
-	}
-}
