@@ -83,7 +83,7 @@ func (a *App) Build(p *recipes.Play) error {
 	h.Do(store.Get("conf")) // yes
 	h.Do(get()) // yes
 	h.Do(fmt.Sprint(len(a.Name), rand.Int()), os.Getenv("USER"), clock.Now().UTC(), a.Timeout.String()) // no
-	h.Do(a.label(), string(a.Name), templates.ReadFile("conf")) // no
+	h.Do(a.label(), os.Hostname(), string(a.Name), templates.ReadFile("conf")) // no
 	for _, host := range recipes.Must(p.Inventory.Group("db")) {
 		h.Do(host.Var("port")) // no
 	}

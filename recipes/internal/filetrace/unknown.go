@@ -14,11 +14,11 @@ import (
 
 var (
 	// knownPackage matches the import paths whose reads [IsRead] finds.
-	knownPackage = lazyregexp.New(`^(github\.com/hrun-dev/hrun|bytes|cmp|context|crypto/(md5|rand|sha\d+)|encoding|errors|fmt|` +
-		`maps|math|net/netip|net/url|path|regexp|slices|sort|strconv|strings|sync|time|unicode)(/|$)`)
+	knownPackage = lazyregexp.New(`^(github\.com/hrun-dev/hrun|bytes|cmp|context|crypto/(md5|rand|sha\d+)|encoding|errors|flag|fmt|` +
+		`log|maps|math|net/netip|net/url|os/user|path|regexp|runtime|slices|sort|strconv|strings|sync|time|unicode)(/|$)`)
 
-	// onlyComputes matches the names that count as known anywhere.
-	onlyComputes = lazyregexp.New(`^(Error|Format|Getenv|JoinHostPort|Reveal|Seconds|String)$`)
+	// knownName matches the functions and methods that read no file, whatever their package.
+	knownName = lazyregexp.New(`^(Error|Format|Getenv|Getpid|Getuid|Getwd|Hostname|(Join|Split)HostPort|LookupEnv|Parse(CIDR|IP)|Reveal|Seconds|String|TempDir|UserHomeDir)$`)
 
 	majorVersion = lazyregexp.New(`/v\d+$`)
 )
@@ -37,7 +37,7 @@ func (t trace) isUnknown(call *ast.CallExpr, around []ast.Node) bool {
 		return isVariable && !isOwn
 	case *ast.SelectorExpr:
 		isOwn = isOwn && !t.isPackage(f.X, around)
-		return !isOwn && !onlyComputes().MatchString(f.Sel.Name) && !t.isKnown(f.X, around)
+		return !isOwn && !knownName().MatchString(f.Sel.Name) && !t.isKnown(f.X, around)
 	}
 	return false
 }

@@ -165,7 +165,12 @@ func (b *builder) tryPause(play *recipes.Play, at int) []pausedbuild.Matcher {
 	for i, match := range matchers {
 		var matches, safe bool
 		trial := &pausedBuild{}
-		b.guarded(func() { matches, safe = b.spec(play, trial, match).Try(lockPatience, b.localChanges()) })
+		b.guarded(func() {
+			trial.countReads(func() { matches, safe = b.spec(play, trial, match).Try(lockPatience, b.localChanges()) })
+		})
+		if !trial.reads && b.late.changed == nil { // the running build has only overlapped with another read
+			b.late.reads = false
+		}
 		if safe {
 			b.paused.sample = nil
 			if trial.play != nil {
