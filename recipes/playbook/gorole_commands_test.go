@@ -134,3 +134,10 @@ func TestGoRoleWhoseCommandRemovesItsFile(t *testing.T) {
 	l.apply(l.play(withAppName(piped("cat token; rm token"))))
 	l.expect(l.read("a/app")+" "+l.read("token"), "first next")
 }
+
+func TestGoRoleWhoseTaskRunsTheCommand(t *testing.T) {
+	newShipperLab(t, func(s shipper) {
+		s.Do(s.build())
+		playbook.Task(s.Host, fmt.Sprintf(`copy: {dest: %s/a/app, content: "{{ %s }}"}`, s.dir, piped("sed -n 1p built")))
+	}, "a").ships("\nroles: [app]", "new", false)
+}
