@@ -85,3 +85,21 @@ func TestHiddenReadFromMemorySucceeds(t *testing.T) {
 		})
 	}
 }
+
+// The package runner has a method "run" with side effects, in the same directory.
+func TestHiddenReadInAPureFunctionSucceeds(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		a.locally(p, "build", a.compile(""))
+		text := a.read("dist/app")
+		return a.onWeb(p, func(h *recipes.Host) {
+			h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error {
+				h.Do(a.run(sh.Script(text)))
+				return nil
+			})
+		})
+	})
+	for _, a.version = range []string{"one", "one", "two"} {
+		a.expectShipped(a.client.Apply(t.Context(), a))
+	}
+}

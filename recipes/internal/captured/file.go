@@ -52,7 +52,8 @@ func (f *File) lineOf(p token.Pos) int { return f.lines.Position(p).Line }
 func (f *File) filesWith(texts ...string) []*ast.File {
 	files := []*ast.File{f.syntax}
 	for _, s := range f.siblings() {
-		if slices.ContainsFunc(texts, func(text string) bool { return bytes.Contains(s.source, []byte(text)) }) {
+		hasText := slices.ContainsFunc(texts, func(text string) bool { return bytes.Contains(s.source, []byte(text)) })
+		if hasText && s.syntax().Name.Name == f.syntax.Name.Name { // an external test is another package
 			files = append(files, s.syntax())
 		}
 	}

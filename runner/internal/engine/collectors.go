@@ -7,6 +7,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/engine/kept"
 )
@@ -20,7 +21,7 @@ import (
 // collected is what a run knows of those results.
 type collected struct {
 	kept.Guard
-	called []*program.AfterFunc // in the order of their stages
+	called []*program.AfterFunc // in the order of their stages, and then of [inOrderOfCalls]
 	stages int                  // that those are from
 
 	compared bool // there has been a build that does not run
@@ -30,11 +31,35 @@ type collected struct {
 // take adds the functions of a play's first stages.
 func (c *collected) take(play *recipes.Play, stages int) {
 	for ; c.stages < stages; c.stages++ {
-		for _, fn := range calledIn(play, c.stages) {
+		for _, fn := range inOrderOfCalls(calledIn(play, c.stages)) {
 			c.called = append(c.called, fn)
 			c.intact = c.intact && sourceOf(fn).Reset == program.ResetNone
 		}
 	}
+}
+
+// orderOf returns the indexes of the functions among some steps, in the order that the run has called them.
+// Those of one host keep their order.
+func (c *collected) orderOf(steps []stepid.Step) (indexes []int) {
+	turns := map[site][]int{}
+	for turn, fn := range c.called {
+		at := site{fn.Host, fn.Line}
+		turns[at] = append(turns[at], turn)
+	}
+	turnOf, ofHost := map[int]int{}, map[string]int{}
+	for i, s := range steps {
+		if s.Added == nil {
+			continue
+		}
+		if at := (site{s.Host, s.Line}); len(turns[at]) > 0 {
+			ofHost[s.Host] = max(ofHost[s.Host], turns[at][0])
+			turns[at] = turns[at][1:]
+		}
+		turnOf[i] = ofHost[s.Host]
+		indexes = append(indexes, i)
+	}
+	slices.SortStableFunc(indexes, func(a, b int) int { return cmp.Compare(turnOf[a], turnOf[b]) })
+	return indexes
 }
 
 // wouldDouble reports whether another call may add to results that the guard does not protect.

@@ -148,8 +148,14 @@ func (l *lateCheck) flatten(w work) []stepid.Step {
 }
 
 // inOrderOfCalls sorts functions as the hosts have reached them, since they may fill a list for a later one.
+// Those of one host keep their order, even if the run has called one in advance.
 func inOrderOfCalls(all []*program.AfterFunc) []*program.AfterFunc {
-	slices.SortFunc(all, func(a, b *program.AfterFunc) int { return cmp.Compare(a.Order.Load(), b.Order.Load()) })
+	turnOf, ofHost := map[*program.AfterFunc]int64{}, map[string]int64{}
+	for _, fn := range all {
+		ofHost[fn.Host] = max(ofHost[fn.Host], fn.Order.Load())
+		turnOf[fn] = ofHost[fn.Host]
+	}
+	slices.SortStableFunc(all, func(a, b *program.AfterFunc) int { return cmp.Compare(turnOf[a], turnOf[b]) })
 	return all
 }
 

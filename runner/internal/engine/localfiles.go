@@ -375,7 +375,8 @@ func (c *comparison) difference() (d difference, err error) {
 	needsMore := slices.ContainsFunc(play.Needs(), func(n recipes.Need) bool {
 		return !slices.ContainsFunc(c.last.Needs(), func(old recipes.Need) bool { return old.Name == n.Name })
 	})
-	chose := !needsMore && len(c.listed.FromLinesOf(all)) < len(c.listed)
+	dropsStage := lacking > 0 && len(play.Stages) < len(c.done) // its work may all come from After
+	chose := !needsMore && (dropsStage || len(c.listed.FromLinesOf(all)) < len(c.listed))
 	switch {
 	case c.at+1 < len(c.done) && lacking > 0 && chose: // a lost value may be random; see standing.go
 		d.later = later.Without(c.all)

@@ -47,16 +47,18 @@ func (p past) steps() (all []stepid.Step) {
 	return all
 }
 
-// expanded also returns the steps that the functions of After have added, and that deferred tasks have made.
-// It does not call the functions on the lines that are skipped.
-func (p past) expanded(known recipes.Facts, answers map[any]any, skipped map[string]bool) []stepid.Step {
+// expanded returns the steps of some stages, and those that their functions of After have added and their deferred
+// tasks have made. It does not call the functions on the lines that are skipped.
+func (b *builder) expanded(p past, skipped map[string]bool) []stepid.Step {
 	all := p.steps()
-	for _, s := range all {
-		if s.Added != nil && !skipped[s.Line] {
-			all = append(all, s.Added(known)...)
+	added := make([][]stepid.Step, len(all))
+	for _, i := range b.collected.orderOf(all) {
+		if !skipped[all[i].Line] {
+			added[i] = all[i].Added(b.facts)
 		}
 	}
-	return append(all, madeBy(all, answers)...)
+	all = append(all, slices.Concat(added...)...)
+	return append(all, madeBy(all, b.answers)...)
 }
 
 // madeBy returns the tasks that the deferred ones among some steps make from their answers.
@@ -113,8 +115,8 @@ func (b *builder) rebuild() (r rebuilt, err error) {
 	r.start, r.rest = stages[:n], stages[n:]
 	if len(r.rest) > 0 {
 		skipped := b.skippedLines(r.rest)
-		b.collected.Isolate(func() { r.then = b.past.expanded(b.facts, b.answers, skipped) })
-		b.collected.Refill(func() { r.now = r.start.expanded(b.facts, b.answers, skipped) })
+		b.collected.Isolate(func() { r.then = b.expanded(b.past, skipped) })
+		b.collected.Refill(func() { r.now = b.expanded(r.start, skipped) })
 	}
 	return r, nil
 }
