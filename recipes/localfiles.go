@@ -241,8 +241,8 @@ func (p *Play) sourceHas(pattern *regexp.Regexp) bool {
 	return false
 }
 
-// passesFile implements [stepid.FileUse.InSource] for a call, which may be one of After.
-func (p *Play) passesFile(call program.Caller, after bool) func(buildReads bool) bool {
+// fileTraceOf returns the trace of a call. The branch is nil unless that is a call of After.
+func (p *Play) fileTraceOf(call program.Caller, b *branch) stepid.FileTrace {
 	type trace struct {
 		file  string
 		reads filetrace.Reads
@@ -258,13 +258,13 @@ func (p *Play) passesFile(call program.Caller, after bool) func(buildReads bool)
 		file, line := call.Position()
 		text := p.readSource(file)
 		calls := program.PerJob(p.Context(), trace{file, reads}, func() map[filetrace.Call]bool { return filetrace.Calls(text.own, text.siblings(), reads) })
-		return calls[filetrace.Call{Line: line, After: after}]
+		return calls[filetrace.Call{Line: line, After: b != nil}]
 	}
 }
 
 // fileUseOf implements [stepid.Step.FileUse].
 func (p *Play) fileUseOf(w Work) stepid.FileUse {
-	use := stepid.FileUse{InSource: p.passesFile(w.caller, w.branch != nil)}
+	use := stepid.FileUse{InSource: p.fileTraceOf(w.caller, w.branch)}
 	if w.branch == nil {
 		use.Task, _ = w.target(inventory.Host{})
 	}

@@ -111,7 +111,7 @@ func (h *Host) outline(stageTags []string) (steps []stepid.Step, named []*option
 	for _, hd := range h.Handlers {
 		s := stepid.Step{Host: h.Name, Stage: h.within, Title: hd.marker().String(), Line: h.callerOf(hd).Short()}
 		s.Content = stepid.Of(hd.Name, hd.Action)
-		s.FileUse.InSource = h.play.passesFile(h.callerOf(hd), false)
+		s.FileUse.InSource = h.play.fileTraceOf(h.callerOf(hd), nil)
 		steps = append(steps, s)
 	}
 	return steps, named

@@ -86,6 +86,25 @@ func TestHiddenReadFromMemorySucceeds(t *testing.T) {
 	}
 }
 
+// It must not run in parallel either. Every other build overlaps with an unrelated read, as in a busy program.
+func TestHiddenReadFromMemorySucceedsBesideOtherReads(t *testing.T) {
+	store := fstest.MapFS{"script": {Data: []byte("echo one >out/app")}}
+	for name, stages := range waysToHideARead() {
+		t.Run(name, func(t *testing.T) {
+			builds := 0
+			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+				builds++
+				if builds%2 == 1 {
+					a.read("unrelated")
+				}
+				return stages(a, p, store)
+			})
+			a.write("unrelated", "text")
+			a.expectShipped(a.client.Apply(t.Context(), a))
+		})
+	}
+}
+
 // The package runner has a method "run" with side effects, in the same directory.
 func TestHiddenReadInAPureFunctionSucceeds(t *testing.T) {
 	t.Parallel()

@@ -197,7 +197,7 @@ func TestStepThatANewBuildLeavesOutWarns(t *testing.T) {
 		if _, err := os.Stat(a.dir + "/dist"); err == nil {
 			return nil
 		}
-		return a.onWeb(p, func(h *recipes.Host) { h.Do(a.run("cp dist/app out")) })
+		return a.onWeb(p, func(h *recipes.Host) { h.Do(command.Run{Name: "script", Script: "cp dist/app out", Directory: a.dir}) })
 	})
 	for _, warns := range []bool{true, false} {
 		result, err := a.client.Apply(t.Context(), a)

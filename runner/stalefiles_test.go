@@ -274,6 +274,7 @@ func TestLastLocalStageKeepsResultsThatCannotBeRestored(t *testing.T) {
 	}
 }
 
+// It must not run in parallel, since the reads of other tests would count.
 func TestLocalFileThatAddsAStageAfterThatOfManagedHosts(t *testing.T) {
 	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
 		p.Stage("install", p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error { h.Do(a.run("touch installed")); return nil }))

@@ -19,9 +19,9 @@ type Calls struct {
 type AfterFunc struct {
 	Calls
 	Host, Line string
-	CleansUp   bool                       // it is in Rescue, Rollback or Always, and so may put back old content
-	HoldsFile  func(buildReads bool) bool // see [stepid.FileUse.InSource]
-	Source     *AfterSource               // nil if that was not found
+	CleansUp   bool // it is in Rescue, Rollback or Always, and so may put back old content
+	HoldsFile  stepid.FileTrace
+	Source     *AfterSource // nil if that was not found
 	Keys       func() AfterKeys
 
 	// Added returns the steps that it has added in the run. The first answer stands, so ask once its stage has

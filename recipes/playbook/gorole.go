@@ -322,7 +322,7 @@ func (b *building) holdsFile(s *program.Step) bool {
 	defer b.role.running.Unlock()
 	line := s.Caller.Short()
 	return slices.ContainsFunc(program.OutlineOf(b.play.Context()).AfterFuncs(0), func(fn *program.AfterFunc) bool {
-		return fn.Line == line && fn.HoldsFile(false)
+		return fn.Line == line && fn.HoldsFile.ShowsRead()
 	})
 }
 

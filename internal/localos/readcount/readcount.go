@@ -1,4 +1,7 @@
 // Package readcount tells whether some code has read a file, from the counters that Linux keeps for a process.
+//
+// The counters of a thread would leave out other goroutines, even those that the code starts. They also need
+// [runtime.LockOSThread], which crashes a program that resumes an earlier [iter.Pull].
 package readcount
 
 import (
@@ -7,13 +10,14 @@ import (
 )
 
 // counts are those of all threads, and of the children that have ended.
-type counts struct{ bytesRead, bytesWritten, writes int64 }
+type counts struct{ bytesRead, bytesWritten, reads, writes int64 }
 
 // wakeupSize is what Go's scheduler writes and then reads, in bytes, to wake one of its threads.
 const wakeupSize = 8
 
 // MayRead calls a function, and reports false if the process has read no data meanwhile. Listing a directory is
-// not a read. It reports true on other systems, and if any goroutine has read from a connection.
+// not a read. It reports true on other systems, and if any goroutine has read anything. The runtime itself
+// does now and then, so repeat the call before a run fails because of it.
 func MayRead(fn func()) bool {
 	before, size := current()
 	fn()
@@ -21,9 +25,18 @@ func MayRead(fn func()) bool {
 	if size == 0 || sizeAfter == 0 {
 		return true
 	}
-	bytes := after.bytesRead - before.bytesRead - size // a kernel that does not count gives a negative number
-	onlyWakeups := bytes == wakeupSize*(after.writes-before.writes) && bytes == after.bytesWritten-before.bytesWritten
-	return bytes != 0 && !onlyWakeups
+	during := counts{
+		bytesRead:    after.bytesRead - before.bytesRead - size, // a kernel that does not count gives a negative number
+		bytesWritten: after.bytesWritten - before.bytesWritten,
+		reads:        after.reads - before.reads - 1,
+		writes:       after.writes - before.writes,
+	}
+	return during.bytesRead != 0 && !during.onlyWakeups()
+}
+
+// onlyWakeups also compares the calls, since a file may have the size of a wakeup that is still unread.
+func (c counts) onlyWakeups() bool {
+	return c.reads == c.writes && c.bytesRead == c.bytesWritten && c.bytesRead == wakeupSize*c.reads
 }
 
 // current makes exactly one read, which the counts do not include yet, and returns its size, or 0 on failure.
@@ -38,7 +51,7 @@ func current() (c counts, size int64) {
 	if err != nil {
 		return c, 0
 	}
-	_, err = fmt.Sscanf(string(text[:n]), "rchar: %d\nwchar: %d\nsyscr: %d\nsyscw: %d", &c.bytesRead, &c.bytesWritten, new(int64), &c.writes)
+	_, err = fmt.Sscanf(string(text[:n]), "rchar: %d\nwchar: %d\nsyscr: %d\nsyscw: %d", &c.bytesRead, &c.bytesWritten, &c.reads, &c.writes)
 	if err != nil {
 		return c, 0
 	}

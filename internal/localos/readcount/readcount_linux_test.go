@@ -28,6 +28,10 @@ func TestMayRead(t *testing.T) {
 		"as much as a wakeup": {read, true},
 		"an empty file":       {func() { check(os.ReadFile(dir + "/empty")) }, false},
 		"in a child":          {func() { check(nil, exec.Command("cat", dir+"/small").Run()) }, true},
+		"beside a write of a wakeup's size": {func() {
+			check(nil, os.WriteFile(dir+"/version", []byte("v1.2.30\n"), 0o600))
+			check(os.ReadFile(dir + "/version"))
+		}, true},
 		"in a goroutine": {func() {
 			var others sync.WaitGroup
 			others.Go(read)

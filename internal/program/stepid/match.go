@@ -43,12 +43,19 @@ type Step struct {
 
 // FileUse tells whether a step may have the content of a local file. The zero value is for one that has none.
 type FileUse struct {
-	Task any // nil for a handler, or a function of Host.After
-
-	// InSource reports whether the source gives it a value that the build has read from a file. If the build
-	// was seen to read data, any value from unknown code counts too.
-	InSource func(buildReads bool) bool
+	Task     any // nil for a handler, or a function of Host.After
+	InSource FileTrace
 }
+
+// FileTrace reports whether the source gives a step a value that the build has read from a file. If the build
+// was seen to read data, a value from unknown code counts too. Its methods report false for nil.
+type FileTrace func(buildReads bool) bool
+
+// ShowsRead reports whether the value is from a call such as os.ReadFile.
+func (t FileTrace) ShowsRead() bool { return t != nil && t(false) }
+
+// MayHideRead reports whether the step has a value from unknown code, but none from such a call.
+func (t FileTrace) MayHideRead() bool { return t != nil && !t(false) && t(true) }
 
 // Describe names the step, its host and its line.
 func (s Step) Describe() string {

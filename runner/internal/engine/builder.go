@@ -95,6 +95,10 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 		b.checkAwaited(ctx)
 		play, err = b.play(ctx) // the running build has to be the latest
 	}
+	var reads bool
+	if err == nil {
+		play, reads, err = b.confirmReads(ctx, play)
+	}
 	if err == nil {
 		play, err = b.pauseAhead(ctx, play)
 	}
@@ -106,7 +110,7 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 	}
 	b.last = play
 	b.sideBuilt = false
-	b.late = lateWork{first: len(b.done), reads: b.readingBuilds > 0, spare: &sideBuild{Play: b.spare}}
+	b.late = lateWork{first: len(b.done), reads: reads, spare: &sideBuild{Play: b.spare}}
 	b.uncompared = nil
 	b.early.forget()
 	b.collected.Keep()

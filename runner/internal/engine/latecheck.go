@@ -54,7 +54,7 @@ func (l *lateCheck) skips(b converge.LocalBranch) bool {
 // verify returns an error if a function has used an outdated file.
 func (l *lateCheck) verify(ctx context.Context) error {
 	hidesReads := l.skipped || slices.ContainsFunc(l.untestable, func(fn *program.AfterFunc) bool {
-		return fn.Source == nil || !fn.HoldsFile(false) && fn.HoldsFile(true)
+		return fn.Source == nil || fn.HoldsFile.MayHideRead()
 	})
 	if hidesReads && (l.late.written || len(l.inputWrites()) > 0) {
 		l.reads = l.probeForReads()

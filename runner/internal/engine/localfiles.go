@@ -255,7 +255,9 @@ func (c *comparison) reportNewWork(d difference) {
 	}
 	problem := fmt.Sprintf("with the files that stage %s has made, the recipe adds %s, which is left for the next run; "+
 		"to run it at once, make the files on recipes.ControlNode", c.done[c.at].Name, d.later.Step())
-	if slices.ContainsFunc(d.later.OnLines(c.listOf(d.play).later), c.seemsToSend(d.play.reads)) {
+	steps := d.later.OnLines(c.listOf(d.play).later)
+	reads := slices.ContainsFunc(steps, mayHideRead) && c.probeForReads()
+	if slices.ContainsFunc(steps, c.seemsToSend(reads)) {
 		c.errAtEnd = cmp.Or(c.errAtEnd, errors.New(problem))
 		return
 	}

@@ -16,6 +16,15 @@ func (b *builder) mayChangeFiles(play *recipes.Play, stage int) bool {
 	return !s.ReadOnly() && (!inGo(s) || slices.ContainsFunc(program.OutlineOf(play.Context()).Targets(stage), b.isLocal))
 }
 
+// nextLocalStage returns the index of the next stage that may change files, or else the number of stages.
+func (b *builder) nextLocalStage(play *recipes.Play) int {
+	at := len(b.done)
+	for at < len(play.Stages) && !b.mayChangeFiles(play, at) {
+		at++
+	}
+	return at
+}
+
 // mayChangeAgain reports whether a later stage may change files for those that follow it.
 func (b *builder) mayChangeAgain(play *recipes.Play, at int) bool {
 	last := len(play.Stages) - 1

@@ -88,10 +88,7 @@ func (b *builder) pauseAhead(ctx context.Context, play *recipes.Play) (*recipes.
 	if !b.pauses(play) || b.paused.unsafe || !program.OutlineOf(play.Context()).Hides() {
 		return play, nil
 	}
-	at := len(b.done)
-	for at < len(play.Stages) && !b.mayChangeFiles(play, at) {
-		at++
-	}
+	at := b.nextLocalStage(play)
 	if at == len(play.Stages) || !hasLate(play, at) || !mayMakeInputs(play, at) {
 		return play, nil
 	}

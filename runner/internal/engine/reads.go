@@ -1,11 +1,19 @@
 package engine
 
-import "github.com/hrun-dev/hrun/internal/localos/readcount"
+import (
+	"context"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/localos/readcount"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/recipes"
+)
 
 // Without a recipe's source, only the system can tell whether its build reads files.
 
 // enoughReadingBuilds must come in a row, since one may only fill a cache, or overlap with a read of the runtime.
-const enoughReadingBuilds = 3
+const enoughReadingBuilds = 6
 
 // countReads runs a build.
 func (b *builder) countReads(build func()) {
@@ -23,3 +31,33 @@ func (b *builder) probeForReads() bool {
 	}
 	return b.readingBuilds > 0
 }
+
+// confirmReads is like probeForReads, for a play that is about to run. After its stages, a build may skip
+// the code in question. It returns the play to run, which has to be the latest if it has late functions.
+func (b *builder) confirmReads(ctx context.Context, play *recipes.Play) (toRun *recipes.Play, reads bool, err error) {
+	if b.readingBuilds == 0 || b.readingBuilds >= enoughReadingBuilds || !b.dependsOnReads(play) {
+		return play, b.readingBuilds > 0, nil
+	}
+	b.collected.Keep()
+	reads = b.probeForReads()
+	b.collected.Revert()
+	if program.OutlineOf(play.Context()).Hides() {
+		play, err = b.play(ctx)
+	}
+	return play, reads, err
+}
+
+// dependsOnReads reports whether a step after a local stage has a value from code that may read a file.
+func (b *builder) dependsOnReads(play *recipes.Play) bool {
+	if !b.pauses(play) {
+		return false
+	}
+	for at := b.nextLocalStage(play) + 1; at < len(play.Stages); at++ {
+		if inGo(play.Stages[at]) && slices.ContainsFunc(stepsOf(play, at), mayHideRead) {
+			return true
+		}
+	}
+	return false
+}
+
+func mayHideRead(s stepid.Step) bool { return s.FileUse.InSource.MayHideRead() }

@@ -74,7 +74,7 @@ func (b *builder) doubtedWork(r *reference, of *sideBuild) (list stepList) {
 		sites := l.testableSites()
 		maps.DeleteFunc(sites, func(at site, _ bool) bool { return !b.standing.chose && !b.standing.doubted[at] })
 		for _, fn := range l.called {
-			if sourceOf(fn).UsesUp && !fn.HoldsFile(false) { // each call may wait for a channel
+			if sourceOf(fn).UsesUp && !fn.HoldsFile.ShowsRead() { // each call may wait for a channel
 				delete(sites, site{fn.Host, fn.Line})
 			}
 		}
