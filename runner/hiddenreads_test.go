@@ -1,6 +1,7 @@
 package runner_test
 
 import (
+	"cmp"
 	"fmt"
 	"io/fs"
 	"os"
@@ -18,7 +19,7 @@ import (
 
 func waysToHideARead() map[string]func(*artifact, *recipes.Play, fs.ReadFileFS) error {
 	const reorder = "touch done; printf 'echo b a >out/app' >script"
-	var once sync.Once
+	var once, buffered sync.Once
 	return map[string]func(*artifact, *recipes.Play, fs.ReadFileFS) error{
 		"After with side effects": func(a *artifact, p *recipes.Play, store fs.ReadFileFS) error {
 			a.locally(p, "build", a.run(reorder))
@@ -26,6 +27,17 @@ func waysToHideARead() map[string]func(*artifact, *recipes.Play, fs.ReadFileFS) 
 			return a.onWeb(p, func(h *recipes.Host) {
 				h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error {
 					once.Do(func() { h.Do(command.Run{Name: "use", Script: sh.Script(text), Directory: a.dir}) })
+					return nil
+				})
+			})
+		},
+		"through a buffer": func(a *artifact, p *recipes.Play, store fs.ReadFileFS) error {
+			a.locally(p, "build", a.run(reorder))
+			var text strings.Builder
+			text.Write(recipes.Must(cmp.Or(store, nil).ReadFile("script")))
+			return a.onWeb(p, func(h *recipes.Host) {
+				h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error {
+					buffered.Do(func() { h.Do(command.Run{Name: "use", Script: sh.Script(text.String()), Directory: a.dir}) })
 					return nil
 				})
 			})

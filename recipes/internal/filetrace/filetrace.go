@@ -39,7 +39,7 @@ func Calls(source []byte, siblings [][]byte, reads Reads) map[Call]bool {
 			files = append(files, other)
 		}
 	}
-	t := trace{namesIn(files), reads, map[name]bool{}, map[name]bool{}, map[name]bool{}, map[name]bool{}}
+	t := trace{names: namesIn(files), counted: reads, known: set{}, holders: set{}, filled: set{}, partial: set{}, readers: set{}, building: set{}}
 	for known := -1; known < t.size(); {
 		known = t.size()
 		inspect(files, t.spread)
@@ -89,51 +89,96 @@ func IsRead(call *ast.CallExpr) bool {
 type trace struct {
 	names
 	counted  Reads
-	known    map[name]bool // variables whose methods are known; see [trace.isKnown]
-	holders  map[name]bool // that have such a value; for a function, it uses one from outside
-	readers  map[name]bool // functions that read a file when they are called
-	building map[name]bool // functions that a build calls
+	known    set // variables whose methods are known; see [trace.isKnown]
+	holders  set // that have such a value; for a function, it uses one from outside
+	filled   set // holders that a caller may share; see [trace.fill]
+	partial  set // structs with a field that is a holder
+	readers  set // functions that read a file when they are called
+	building set // functions that a build calls
 }
 
-func (t trace) size() int { return len(t.holders) + len(t.readers) + len(t.building) }
+func (t trace) size() int {
+	return len(t.containers) + len(t.holders) + len(t.filled) + len(t.partial) + len(t.readers) + len(t.building)
+}
 
 func (t trace) spread(n ast.Node, around []ast.Node) {
 	t.spreadToFunctions(n, around)
-	assign := func(to name, value ast.Node) {
-		if t.counted == Possible && t.isKnown(value, around) {
-			t.known[to] = true
-		}
-		isValue := to.word != "" && to.word != "_" && to.word != "err"
-		if isValue && !t.holders[to] && t.holds(value, around) {
-			t.holders[to] = true
-		}
-	}
 	switch n := n.(type) {
 	case *ast.AssignStmt:
 		for i, to := range n.Lhs {
-			assign(t.of(to, around), n.Rhs[min(i, len(n.Rhs)-1)])
+			value := n.Rhs[min(i, len(n.Rhs)-1)]
+			t.assign(t.of(to, around), value, around)
+			t.fillThrough(to, value, around)
+			if n.Tok != token.DEFINE {
+				t.choose(to, around)
+			}
+		}
+	case *ast.IncDecStmt:
+		t.choose(n.X, around)
+	case *ast.SendStmt:
+		if t.holds(n.Value, around) {
+			t.fill(t.of(n.Chan, around))
 		}
 	case *ast.ValueSpec:
-		for i, value := range n.Values[:min(len(n.Values), len(n.Names))] {
-			assign(t.of(n.Names[i], around), value)
+		for i := 0; i < len(n.Names) && len(n.Values) > 0; i++ {
+			t.assign(t.of(n.Names[i], around), n.Values[min(i, len(n.Values)-1)], around)
 		}
 	case *ast.RangeStmt:
-		assign(t.of(n.Key, around), n.X)
-		assign(t.of(n.Value, around), n.X)
+		t.assign(t.of(n.Key, around), n.X, around)
+		t.assign(t.of(n.Value, around), n.X, around)
 	case *ast.KeyValueExpr:
 		literal := around[len(around)-1].(*ast.CompositeLit)
 		if _, imported := literal.Type.(*ast.SelectorExpr); !imported {
-			assign(name{word: "." + lastWord(n.Key)}, n.Value)
+			t.assign(name{word: "." + lastWord(n.Key)}, n.Value, around)
 		}
 	case *ast.UnaryExpr: // as in json.Unmarshal(text, &settings)
 		if call, ok := around[len(around)-1].(*ast.CallExpr); ok && n.Op == token.AND {
-			assign(t.of(n.X, around), call)
+			t.assign(t.of(n.X, around), call, around)
 		}
 	case *ast.CallExpr:
-		for _, callee := range t.functions[t.of(n.Fun, around)] {
-			all := parameters(callee)
-			for i := 0; i < len(n.Args) && len(all) > 0; i++ {
-				assign(all[min(i, len(all)-1)], n.Args[i])
+		t.spreadByCall(n, around)
+	}
+}
+
+func (t trace) assign(to name, value ast.Node, around []ast.Node) {
+	if t.counted == Possible && t.isKnown(value, around) {
+		t.known[to] = true
+	}
+	if to.isValue() && makesContainer(value) {
+		t.containers[to] = true
+	}
+	t.derive(to, value, around)
+}
+
+func (t trace) derive(to name, from ast.Node, around []ast.Node) {
+	if to.isValue() && !t.holders[to] && t.holds(from, around) {
+		t.holders[to] = true
+	}
+}
+
+// choose follows a file that decides whether a variable changes.
+func (t trace) choose(variable ast.Expr, around []ast.Node) {
+	for _, condition := range conditionsAround(around) {
+		t.derive(t.of(variable, around), condition, around)
+	}
+}
+
+func (t trace) spreadByCall(call *ast.CallExpr, around []ast.Node) {
+	callees := t.functions[t.of(call.Fun, around)]
+	if len(callees) == 0 || t.isKnown(call.Fun, around) {
+		t.fillByCall(call, around)
+		t.feedCallbacks(call, around)
+	}
+	for _, callee := range callees {
+		all := parameters(callee)
+		for i := 0; i < len(call.Args) && len(all) > 0; i++ {
+			parameter := all[min(i, len(all)-1)]
+			t.assign(parameter, call.Args[i], around)
+			if t.filled[parameter] {
+				t.fill(t.of(call.Args[i], around))
+			}
+			if t.partial[parameter] {
+				t.fillField(t.of(call.Args[i], around))
 			}
 		}
 	}
@@ -162,7 +207,10 @@ func (t trace) reads(n ast.Node, around []ast.Node) bool {
 	if !ok {
 		return false
 	}
-	isEmbedded := func(arg ast.Expr) bool { return t.types[name{word: lastWord(arg)}] == "FS" }
+	isEmbedded := func(arg ast.Expr) bool { // an fs.FS may be either, so it counts as unknown code
+		typ, qualified := t.types[name{word: lastWord(arg)}].(*ast.SelectorExpr)
+		return qualified && typ.Sel.Name == "FS" && (t.counted == Named || lastWord(typ.X) == "embed")
+	}
 	f, qualified := call.Fun.(*ast.SelectorExpr)
 	switch {
 	case qualified && isEmbedded(f.X):
@@ -181,7 +229,7 @@ func (t trace) holds(code ast.Node, around []ast.Node) (found bool) {
 		if takes(n, "Play") { // a whole recipe is not a value
 			return false
 		}
-		found = found || t.holders[t.of(n, around)] || t.reads(n, around) && t.inBuild(around)
+		found = found || t.holders[t.of(n, around)] || t.holdsInField(n, around) || t.reads(n, around) && t.inBuild(around)
 		return !found
 	})
 	return found

@@ -12,16 +12,21 @@ type name struct {
 	word string   // that of a field or a method begins with a dot
 }
 
+func (n name) isValue() bool { return n.word != "" && n.word != "_" && n.word != "err" }
+
+type set map[name]bool
+
 // names is what a package declares.
 type names struct {
-	types      map[name]string // of all variables: the last word of the type, or "" if that is not written
+	types      map[name]ast.Expr // of all variables; nil if the type is not written
+	containers set               // variables that a call may fill
 	functions  map[name][]ast.Node
 	ofFunction map[ast.Node]name // a literal has that of its variable, if any
-	called     map[name]bool
+	called     set
 }
 
 func namesIn(files []*ast.File) names {
-	all := names{map[name]string{}, map[name][]ast.Node{}, map[ast.Node]name{}, map[name]bool{}}
+	all := names{map[name]ast.Expr{}, set{}, map[name][]ast.Node{}, map[ast.Node]name{}, set{}}
 	inspect(files, all.add)
 	for function, n := range all.ofFunction {
 		all.functions[n] = append(all.functions[n], function)
@@ -31,7 +36,11 @@ func namesIn(files []*ast.File) names {
 
 func (all names) add(n ast.Node, around []ast.Node) {
 	declare := func(variable, typ ast.Expr) {
-		all.types[name{functionAround(around), lastWord(variable)}] = lastWord(typ)
+		declared := name{functionAround(around), lastWord(variable)}
+		all.types[declared] = typ
+		if isContainerType(typ) && !isReceiver(n, declared.in) {
+			all.containers[declared] = true
+		}
 	}
 	switch n := n.(type) {
 	case *ast.FuncDecl:
@@ -84,12 +93,18 @@ func (all names) of(e ast.Node, around []ast.Node) name {
 		}
 	case *ast.IndexExpr:
 		return all.of(e.X, around)
+	case *ast.SliceExpr:
+		return all.of(e.X, around)
+	case *ast.StarExpr:
+		return all.of(e.X, around)
+	case *ast.ParenExpr:
+		return all.of(e.X, around)
 	}
 	return name{}
 }
 
 func (all names) isOfHrun(variable name) bool {
-	return slices.Contains([]string{"Host", "Play", "Result", "Answer"}, all.types[variable])
+	return slices.Contains([]string{"Host", "Play", "Result", "Answer"}, lastWord(all.types[variable]))
 }
 
 func (all names) isPackage(e ast.Expr, around []ast.Node) bool {
@@ -126,6 +141,11 @@ func functionAround(around []ast.Node) ast.Node {
 		}
 	}
 	return nil
+}
+
+func isReceiver(field, function ast.Node) bool {
+	method, declared := function.(*ast.FuncDecl)
+	return declared && method.Recv.NumFields() == 1 && method.Recv.List[0] == field
 }
 
 func parameters(function ast.Node) (all []name) {

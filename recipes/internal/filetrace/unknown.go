@@ -46,7 +46,12 @@ func (t trace) isUnknown(call *ast.CallExpr, around []ast.Node) bool {
 func (t trace) isKnown(e ast.Node, around []ast.Node) bool {
 	switch e := e.(type) {
 	case *ast.CallExpr:
-		return t.isKnown(e.Fun, around)
+		isOther := func(arg ast.Expr) bool { return !isLiteralFunction(arg) && !t.isKnown(arg, around) }
+		return t.isKnown(e.Fun, around) && (!returnsArgument(e) || !slices.ContainsFunc(e.Args, isOther))
+	case *ast.UnaryExpr:
+		return t.isKnown(e.X, around)
+	case *ast.CompositeLit:
+		return t.isKnown(e.Type, around)
 	case *ast.IndexExpr:
 		return t.isKnown(e.X, around)
 	case *ast.SelectorExpr:
@@ -56,9 +61,23 @@ func (t trace) isKnown(e ast.Node, around []ast.Node) bool {
 			return importsKnown(around[0].(*ast.File), e.Name)
 		}
 		variable := t.of(e, around)
-		return t.known[variable] || t.isOfHrun(variable)
+		return t.known[variable] || t.isOfHrun(variable) || t.isKnownType(t.types[variable], around)
 	}
 	return false
+}
+
+func (t trace) isKnownType(typ ast.Expr, around []ast.Node) bool {
+	if pointer, ok := typ.(*ast.StarExpr); ok {
+		typ = pointer.X
+	}
+	imported, ok := typ.(*ast.SelectorExpr)
+	return ok && importsKnown(around[0].(*ast.File), lastWord(imported.X))
+}
+
+// returnsArgument reports whether a generic function may pass on a value of any type.
+func returnsArgument(call *ast.CallExpr) bool {
+	f, qualified := call.Fun.(*ast.SelectorExpr)
+	return qualified && (f.Sel.Name == "Must" || slices.Contains([]string{"cmp", "maps", "slices"}, lastWord(f.X)))
 }
 
 func importsKnown(file *ast.File, word string) bool {
