@@ -15,6 +15,8 @@ func TestGoRoleWhoseCommandPrintsAnOldFile(t *testing.T) {
 	for _, expression := range []string{
 		piped("cat built"),
 		piped("cat bui*"),
+		piped("sed -n 1p built"),
+		piped("awk NF built"),
 		"lookup('pipe', 'grep new built', errors='ignore') or 'none'",
 		"lookup('ansible.builtin.pipe', '/bin/cat ' ~ (playbook_dir ~ '/built') | quote)",
 		"query('lines', 'cat built') | first",
@@ -24,6 +26,12 @@ func TestGoRoleWhoseCommandPrintsAnOldFile(t *testing.T) {
 			l.refusesOldFile(withAppName(expression))
 		})
 	}
+	t.Run("its time", func(t *testing.T) {
+		l := newShipperLab(t, func(s shipper) { s.Do(s.run("touch -t 200106150000 built"), s.ship(s.state.Name)) }, "a")
+		play := withAppName(piped("date -r built +%Y"))
+		l.fails("out of date", l.play(play))
+		l.ships(play, "2001", false)
+	})
 	t.Run("for YAML", func(t *testing.T) {
 		l := newShipperLab(t, func(s shipper) {
 			s.Do(s.build())
@@ -39,13 +47,15 @@ func TestGoRoleWhoseCommandKeepsItsAnswer(t *testing.T) {
 		warns bool
 	}{
 		piped("cat count"):                            {"1", false},
-		piped("sed -n 1p count"):                      {"1", false},
+		piped("uniq count"):                           {"1", false},
+		piped("sed s/.../x/ built"):                   {"x", false},
+		piped("grep old built"):                       {"old", true},
 		piped("grep -c . built"):                      {"1", false},
 		piped("date +%Y") + " | length":               {"4", false},
 		piped("openssl rand -hex 2 | wc -l | tr 0 1"): {"1", false},
 		piped("echo built | xargs cat"):               {"old", true},
 		piped("ls roles"):                             {"app", true},
-		piped("sed -n 1p built"):                      {"old", true},
+		piped("uniq built"):                           {"old", true},
 		piped("whoami") + " is string | int":          {"1", false},
 	} {
 		t.Run(expression, func(t *testing.T) {
@@ -56,7 +66,7 @@ func TestGoRoleWhoseCommandKeepsItsAnswer(t *testing.T) {
 }
 
 func TestGoRoleThatRightlyKeepsACommandsAnswer(t *testing.T) {
-	for _, command := range []string{"cat piped", "sed -n 1p piped"} {
+	for _, command := range []string{"cat piped", "uniq piped"} {
 		for name, work := range map[string]func(shipper){
 			"used before the change": func(s shipper) {
 				s.Do(s.ship(s.state.Name))
@@ -110,7 +120,7 @@ func TestGoRoleWhoseCommandDoesNotHideAnOldFile(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newShipperLab(t, work, "a")
-			l.fails("out of date", l.play(withAppName(piped("sed -n 1p count"))))
+			l.fails("out of date", l.play(withAppName(piped("uniq count"))))
 		})
 	}
 }
@@ -138,6 +148,6 @@ func TestGoRoleWhoseCommandRemovesItsFile(t *testing.T) {
 func TestGoRoleWhoseTaskRunsTheCommand(t *testing.T) {
 	newShipperLab(t, func(s shipper) {
 		s.Do(s.build())
-		playbook.Task(s.Host, fmt.Sprintf(`copy: {dest: %s/a/app, content: "{{ %s }}"}`, s.dir, piped("sed -n 1p built")))
+		playbook.Task(s.Host, fmt.Sprintf(`copy: {dest: %s/a/app, content: "{{ %s }}"}`, s.dir, piped("uniq built")))
 	}, "a").ships("\nroles: [app]", "new", false)
 }

@@ -123,9 +123,11 @@ func (f *finder) call(argv []string, depth int) {
 	walks := program == "ls" || program == "find" || strings.HasSuffix(program, "grep") && (hasOption(args, "rR") || has("--recursive"))
 	f.lists = f.lists || walks || slices.Contains([]string{"test", "[", "id", "groups"}, program)
 	switch program {
-	case "true", "false", ":", "exit", "sleep", "date", "tr", "read", "break", "continue", "return", "shift", "expr", "seq":
+	case "true", "false", ":", "exit", "sleep", "tr", "read", "break", "continue", "return", "shift", "expr", "seq":
 	case "echo", "printf", "set", "basename", "dirname":
 		f.globs(operands)
+	case "date":
+		f.read(filesOfDate(args))
 	case "uname":
 		f.opaque = f.opaque || hasOption(args, "an") || has("--all", "--nodename")
 	case "cd":
@@ -241,6 +243,22 @@ func (f *finder) version(program string) {
 		}
 	}
 	f.reads, f.lists = append(f.reads, effect.Package.All()...), true
+}
+
+var dateReads = lazyregexp.New(`^(-[uR]*[rf]|--(re|f)\w*=?)`)
+
+// filesOfDate returns the values of its options --reference and --file.
+func filesOfDate(args []string) (names []string) {
+	for i, arg := range args {
+		switch option := dateReads().FindString(arg); {
+		case option == "":
+		case option != arg:
+			names = append(names, arg[len(option):])
+		case i+1 < len(args):
+			names = append(names, args[i+1])
+		}
+	}
+	return names
 }
 
 // hasOption reports whether one of the letters is among the short options.

@@ -42,6 +42,7 @@ func TestOnlyUnknownProgramsReadAnything(t *testing.T) {
 		"grep x /etc/a | wc -l": false, "nginx -T": true, "nginx -v": false, "sestatus -v": true,
 		"getent passwd": false, "getent hosts": true, `cat "$file"`: true, "echo $(tool)": true,
 		"cat '$HOME/a'": true, "sed -n '$p' /etc/a": false, "grep -q /srv /proc/mounts": true, "cat /proc/cpuinfo": false,
+		`date -Iseconds -d "$day"`: false, `date -ur "$file"`: true, `date --file="$file"`: true,
 		"uname -r": false, "uname -n": true, "awk '{ print $NF }' /etc/a": false, `awk '{ system($1) }' /etc/a`: true,
 	} {
 		if got := slices.Contains(In("", script).Reads, effect.Resource{Kind: effect.Anything}); got != want {

@@ -10,12 +10,24 @@ import (
 )
 
 var (
+	systemDirectory = lazyregexp.New(`^(/usr)?/bin/`)
+
 	// reader matches programs that cannot write a file, whatever their arguments.
-	reader = lazyregexp.New(`^((/usr)?/bin/)?(cat|cd|cut|echo|[ef]?grep|head|jq|md5sum|printf|sha(1|256|512)sum|tail|tr|true|wc)$`)
+	reader = lazyregexp.New(`^(basename|cat|cd|cksum|cut|dirname|echo|[ef]?grep|head|jq|md5sum|printf|readlink|sha(1|256|512)sum|tail|tr|true|wc)$`)
 
 	// varying matches what gives another answer each time. The word "now" is jq's clock.
-	varying = lazyregexp.New(`/(dev|proc|sys)/|\$\{?(\$|S?RANDOM|SECONDS|EPOCH|BASHPID)|\bnow\b`)
+	varying = lazyregexp.New(`(^|[^\w-])/(dev|proc|sys)\b|\$\{?(\$|S?RANDOM|SECONDS|EPOCH|BASHPID)|\bnow\b`)
+
+	// sedPrints matches the scripts that only print, delete, substitute or quit. A bracket may hide a
+	// slash from sed, so it must not contain one.
+	sedPrints = lazyregexp.New(`^(((\d+|\$|/` + sedText + `/),?){0,2} ?!?([pdq]|s/` + sedText + `/` + sedText + `/[gpI\d]*)(; ?|$))+$`)
+
+	awkActs = lazyregexp.New(`[>|@]|system|getline|rand|time|PROCINFO|ARGV`)
+
+	harmlessOption = lazyregexp.New(`^(sed -[nEr]+|awk -F.+|sort -[bfghnruV]+|base64 -(d|w\d*)|date -(u|u?r|I\w*))$`)
 )
+
+const sedText = `([^/\\\[\n]|\\.|\[\^?([^/\[\]^\n]|\[:\w+:\])+\])*`
 
 // Repeatable reports whether a script has no effects, and prints the same as long as its files are the same.
 // In doubt, it reports false.
@@ -30,7 +42,7 @@ func Repeatable(script string) bool {
 		case *syntax.Assign: // it may set PATH
 			repeatable = false
 		case *syntax.CallExpr:
-			repeatable = repeatable && len(n.Args) > 0 && reader().MatchString(n.Args[0].Lit())
+			repeatable = repeatable && len(n.Args) > 0 && onlyReads(n)
 		case *syntax.Redirect:
 			duplicates := n.Op == syntax.DplOut && slices.Contains([]string{"1", "2"}, n.Word.Lit())
 			repeatable = repeatable && (n.Op == syntax.RdrIn || duplicates || n.Word.Lit() == "/dev/null")
@@ -38,4 +50,57 @@ func Repeatable(script string) bool {
 		return repeatable
 	})
 	return repeatable
+}
+
+func onlyReads(call *syntax.CallExpr) bool {
+	program := systemDirectory().ReplaceAllString(call.Args[0].Lit(), "")
+	if reader().MatchString(program) {
+		return true
+	}
+	var args, operands []string
+	for _, word := range call.Args[1:] {
+		arg, known := literal(word)
+		isOption := strings.HasPrefix(arg, "-")
+		if !known || isOption && !harmlessOption().MatchString(program+" "+arg) {
+			return false
+		}
+		args = append(args, arg)
+		if !isOption {
+			operands = append(operands, arg)
+		}
+	}
+	switch program {
+	case "base64", "sort":
+		return true
+	case "sed":
+		return len(operands) > 0 && sedPrints().MatchString(operands[0])
+	case "awk":
+		return len(operands) > 0 && !awkActs().MatchString(operands[0])
+	case "date": // any other operand would set the clock
+		files := slices.DeleteFunc(operands, func(operand string) bool { return strings.HasPrefix(operand, "+") })
+		return len(files) == 1 && slices.Equal(files, filesOfDate(args))
+	}
+	return false
+}
+
+// literal returns a word without its quotes, or false if the shell may expand it.
+func literal(word *syntax.Word) (string, bool) {
+	var text strings.Builder
+	for _, part := range word.Parts {
+		expands := `\*?[{`
+		if quoted, ok := part.(*syntax.DblQuoted); ok && len(quoted.Parts) == 1 {
+			part, expands = quoted.Parts[0], `\`
+		}
+		plain, isPlain := part.(*syntax.Lit)
+		quoted, isQuoted := part.(*syntax.SglQuoted)
+		switch {
+		case isPlain && !strings.ContainsAny(plain.Value, expands):
+			text.WriteString(plain.Value)
+		case isQuoted && !quoted.Dollar:
+			text.WriteString(quoted.Value)
+		default:
+			return "", false
+		}
+	}
+	return text.String(), true
 }
