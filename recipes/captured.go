@@ -3,11 +3,7 @@ package recipes
 import (
 	"cmp"
 	"fmt"
-	"os"
-	"path/filepath"
 	"reflect"
-	"strings"
-	"sync"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -25,23 +21,8 @@ type sourceFile struct {
 func (p *Play) sourceFile(file string) sourceFile {
 	return program.PerJob(p.Context(), file, func() sourceFile {
 		text := p.readSource(file)
-		f := captured.Parse(text.own, text.siblings)
+		f := captured.Parse(text.own(), text.siblings)
 		return sourceFile{f, f.Reads(), f.Functions()}
-	})
-}
-
-// sourceText is a Go file, and the others of its package.
-type sourceText struct {
-	own      []byte
-	siblings func() [][]byte
-}
-
-// readSource reads each file once for a job, since the run would take that for a read of the recipe.
-func (p *Play) readSource(file string) sourceText {
-	return program.PerJob(p.Context(), file, func() sourceText {
-		dir := program.SourceDir(p.Context(), p.Inventory, file)
-		own, _ := os.ReadFile(filepath.Join(dir, filepath.Base(file))) // a program may run without its source
-		return sourceText{own, sync.OnceValue(func() [][]byte { return siblingsOf(dir, filepath.Base(file)) })}
 	})
 }
 
@@ -75,19 +56,6 @@ func (p *Play) afterFunction(caller program.Caller) afterFunction {
 		}
 		return fn
 	})
-}
-
-// siblingsOf returns the other Go files of a directory, without tests and those that cannot be read.
-func siblingsOf(dir, file string) (sources [][]byte) {
-	entries, _ := os.ReadDir(dir)
-	for _, e := range entries {
-		name := e.Name()
-		if name != file && strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go") {
-			source, _ := os.ReadFile(filepath.Join(dir, name))
-			sources = append(sources, source)
-		}
-	}
-	return sources
 }
 
 const afterHint = "add that work inside the function, or use Play.Result in a later stage"

@@ -232,7 +232,7 @@ func (p *Play) sourceHas(pattern *regexp.Regexp) bool {
 		}
 		text := p.readSource(file)
 		has := program.PerJob(p.Context(), [2]string{file, pattern.String()}, func() bool {
-			return pattern.Match(text.own) || slices.ContainsFunc(text.siblings(), pattern.Match)
+			return pattern.Match(text.own()) || slices.ContainsFunc(text.siblings(), pattern.Match)
 		})
 		if has {
 			return true
@@ -244,7 +244,7 @@ func (p *Play) sourceHas(pattern *regexp.Regexp) bool {
 // fileTraceOf returns the trace of a call. The branch is nil unless that is a call of After.
 func (p *Play) fileTraceOf(call program.Caller, b *branch) stepid.FileTrace {
 	type trace struct {
-		file  string
+		pkg   sourcePackage
 		reads filetrace.Reads
 	}
 	return func(buildReads bool) bool {
@@ -257,8 +257,8 @@ func (p *Play) fileTraceOf(call program.Caller, b *branch) stepid.FileTrace {
 		}
 		file, line := call.Position()
 		text := p.readSource(file)
-		calls := program.PerJob(p.Context(), trace{file, reads}, func() map[filetrace.Call]bool { return filetrace.Calls(text.own, text.siblings(), reads) })
-		return calls[filetrace.Call{Line: line, After: b != nil}]
+		calls := program.PerJob(p.Context(), trace{text.pkg, reads}, func() map[filetrace.Call]bool { return filetrace.Calls(text.files, reads) })
+		return calls[filetrace.Call{File: text.name, Line: line, After: b != nil}]
 	}
 }
 

@@ -16,7 +16,7 @@ var (
 	reader = lazyregexp.New(`^(basename|cat|cd|cksum|cut|dirname|echo|[ef]?grep|head|jq|md5sum|printf|readlink|sha(1|256|512)sum|tail|tr|true|wc)$`)
 
 	// varying matches what gives another answer each time. The word "now" is jq's clock.
-	varying = lazyregexp.New(`(^|[^\w-])/(dev|proc|sys)\b|\$\{?(\$|S?RANDOM|SECONDS|EPOCH|BASHPID)|\bnow\b`)
+	varying = lazyregexp.New(`(^|\W)/(dev|proc|sys)\b|\$\{?(\$|S?RANDOM|SECONDS|EPOCH|BASHPID)|\bnow\b`)
 
 	// sedPrints matches the scripts that only print, delete, substitute or quit. A bracket may hide a
 	// slash from sed, so it must not contain one.

@@ -27,6 +27,7 @@ func TestRepeatable(t *testing.T) {
 		"date -r a 01010000":                 false,
 		"cat ../../dev/urandom":              false,
 		"cd /proc; cat uptime":               false,
+		"cat a ${x:-/proc/uptime}":           false,
 		"cat a; rm a":                        false,
 		`echo "$(rm "$a")"`:                  false,
 		`cat a >>"$log"`:                     false,

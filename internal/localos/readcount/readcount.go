@@ -17,7 +17,7 @@ const wakeupSize = 8
 
 // MayRead calls a function, and reports false if the process has read no data meanwhile. Listing a directory is
 // not a read. It reports true on other systems, and if any goroutine has read anything. The runtime itself
-// does now and then, so repeat the call before a run fails because of it.
+// does now and then, so one answer of true is no proof.
 func MayRead(fn func()) bool {
 	before, size := current()
 	fn()

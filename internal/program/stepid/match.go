@@ -55,7 +55,7 @@ type FileTrace func(buildReads bool) bool
 func (t FileTrace) ShowsRead() bool { return t != nil && t(false) }
 
 // MayHideRead reports whether the step has a value from unknown code, but none from such a call.
-func (t FileTrace) MayHideRead() bool { return t != nil && !t(false) && t(true) }
+func (t FileTrace) MayHideRead() bool { return t != nil && t(true) && !t(false) }
 
 // Describe names the step, its host and its line.
 func (s Step) Describe() string {

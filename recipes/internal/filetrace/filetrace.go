@@ -8,6 +8,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"maps"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
@@ -23,29 +24,37 @@ const (
 
 // Call is the place of a call. Host.After often shares its line with the task that it follows.
 type Call struct {
+	File  string
 	Line  int
 	After bool
 }
 
-// Calls returns those of a file. For Host.After, only its function counts. Siblings are the
-// other files of its directory. Invalid source counts as empty.
-func Calls(source []byte, siblings [][]byte, reads Reads) map[Call]bool {
+// Calls returns those of a directory, given the text of each file by its name. For Host.After, only
+// its function counts. Invalid source counts as empty.
+func Calls(sources map[string][]byte, reads Reads) map[Call]bool {
 	positions := token.NewFileSet()
-	own := parse(positions, source)
-	files := []*ast.File{own}
-	for _, s := range siblings {
-		other := parse(positions, s)
-		if other.Name.Name == own.Name.Name {
-			files = append(files, other)
+	packages := map[string][]*ast.File{}
+	for _, name := range slices.Sorted(maps.Keys(sources)) {
+		file, err := parser.ParseFile(positions, name, sources[name], parser.SkipObjectResolution)
+		if err == nil {
+			packages[file.Name.Name] = append(packages[file.Name.Name], file)
 		}
 	}
+	calls := map[Call]bool{}
+	for _, files := range packages {
+		maps.Copy(calls, callsOfPackage(positions, files, reads))
+	}
+	return calls
+}
+
+func callsOfPackage(positions *token.FileSet, files []*ast.File, reads Reads) map[Call]bool {
 	t := trace{names: namesIn(files), counted: reads, known: set{}, holders: set{}, filled: set{}, partial: set{}, readers: set{}, building: set{}}
 	for known := -1; known < t.size(); {
 		known = t.size()
 		inspect(files, t.spread)
 	}
 	calls := map[Call]bool{}
-	inspect(files[:1], func(n ast.Node, around []ast.Node) {
+	inspect(files, func(n ast.Node, around []ast.Node) {
 		call, ok := n.(*ast.CallExpr)
 		if !ok {
 			return
@@ -56,18 +65,11 @@ func Calls(source []byte, siblings [][]byte, reads Reads) map[Call]bool {
 			args = args[1:]
 		}
 		if slices.ContainsFunc(args, func(arg ast.Expr) bool { return t.holds(arg, around) }) {
-			calls[Call{positions.Position(call.Lparen).Line, after}] = true
+			at := positions.Position(call.Lparen)
+			calls[Call{at.Filename, at.Line, after}] = true
 		}
 	})
 	return calls
-}
-
-func parse(positions *token.FileSet, source []byte) *ast.File {
-	file, err := parser.ParseFile(positions, "", source, parser.SkipObjectResolution)
-	if err != nil {
-		return &ast.File{Name: ast.NewIdent("_")}
-	}
-	return file
 }
 
 var reader = lazyregexp.New(`(?i)^((read|load|render)(file|fs|dir|link|config)?|open|glob|entries|parsefiles)$`)
@@ -207,20 +209,23 @@ func (t trace) reads(n ast.Node, around []ast.Node) bool {
 	if !ok {
 		return false
 	}
-	isEmbedded := func(arg ast.Expr) bool { // an fs.FS may be either, so it counts as unknown code
-		typ, qualified := t.types[name{word: lastWord(arg)}].(*ast.SelectorExpr)
-		return qualified && typ.Sel.Name == "FS" && (t.counted == Named || lastWord(typ.X) == "embed")
-	}
 	f, qualified := call.Fun.(*ast.SelectorExpr)
 	switch {
-	case qualified && isEmbedded(f.X):
+	case qualified && t.isEmbedded(f.X):
 		return false
 	case t.counted == Possible && t.isUnknown(call, around):
-		return !slices.ContainsFunc(call.Args, isEmbedded)
+		return !slices.ContainsFunc(call.Args, t.isEmbedded)
 	case qualified && t.isPackage(f.X, around):
-		return IsRead(call) && !slices.ContainsFunc(call.Args, isEmbedded)
+		return IsRead(call) && !slices.ContainsFunc(call.Args, t.isEmbedded)
 	}
 	return t.readers[t.of(call.Fun, around)]
+}
+
+// isEmbedded takes an fs.FS for unknown code, unless it starts as an embed.FS.
+func (t trace) isEmbedded(e ast.Expr) bool {
+	variable := name{word: lastWord(e)}
+	isEmbedFS := func(v name) bool { return typeName(t.types[v]) == "embed.FS" }
+	return isEmbedFS(variable) || isEmbedFS(t.copies[variable]) || t.counted == Named && lastWord(t.types[variable]) == "FS"
 }
 
 // holds reports whether code names a holder, or reads a file during the build.

@@ -99,13 +99,25 @@ func (a *App) label() string { return fmt.Sprint(a.Name) }
 
 func TestCalls(t *testing.T) {
 	for reads, source := range map[Reads]string{Named: recipe, Possible: withUnknownCode} {
-		found := Calls([]byte(source), [][]byte{[]byte(sibling), []byte("not Go")}, reads)
+		found := Calls(map[string][]byte{"app.go": []byte(source), "sibling.go": []byte(sibling), "bad.go": []byte("not Go")}, reads)
 		for i, line := range strings.Split(source, "\n") {
 			_, want, marked := strings.Cut(line, " // ")
-			got := found[Call{i + 1, strings.Contains(line, "After")}]
+			got := found[Call{"app.go", i + 1, strings.Contains(line, "After")}]
 			if marked && got != (want == "yes") {
 				t.Errorf("got %v for %s", got, line)
 			}
 		}
+	}
+}
+
+func TestCallsOfSeveralFiles(t *testing.T) {
+	found := Calls(map[string][]byte{
+		"a.go":     []byte(`package app; func ship(h *Host) { h.Do(text) }`),
+		"b.go":     []byte(`package app; var text []byte; func build(p *Play) { text, _ = os.ReadFile("conf") }`),
+		"c.go":     []byte(`package app; func show(h *Host) { h.Do(text) }; func unfinished() () { return g() }`),
+		"other.go": []byte(`package main; func ship(h *Host) { h.Do(text) }`),
+	}, Named)
+	if len(found) != 2 || !found[Call{File: "a.go", Line: 1}] || !found[Call{File: "c.go", Line: 1}] {
+		t.Errorf("got %v", found)
 	}
 }

@@ -13,10 +13,16 @@ import (
 var (
 	constructor = lazyregexp.New(`^(make$|[nN]ew)`)
 
-	// storesNothing matches the calls that only print, lock or close.
-	storesNothing = lazyregexp.New(`^((Print|Log|Debug|Info|Warn|Error|Fatal)(f|ln|w|Context)?|R?(Lock|Unlock)|Close|Done|Wait|WriteFile)$`)
+	// storesNothing matches the calls that only print, lock, close or write a file.
+	storesNothing = lazyregexp.New(`^((Print|Log|Debug|Info|Warn|Error|Fatal)(f|ln|w|Attrs|Context)?|R?(Lock|Unlock)|Close|Done|Wait|WriteFile)$`)
 
-	basicType = lazyregexp.New(`^(bool|error|float\d+|string|u?int\d*)$`)
+	fillsFirstArgument = lazyregexp.New(`^([cC]opy(N|Buffer)?|Execute(Template)?|Fprint(f|ln)?)$`)
+
+	// loads matches the calls of unknown code that may fill a variable with data of their own.
+	loads = lazyregexp.New(`^(Copy|Decode|Execute|Fetch|Get|Load|Parse|Read|Refresh|Reload|Render|Scan|Unmarshal|WriteTo)`)
+
+	// plainType matches the types in whose values a call cannot store a file.
+	plainType = lazyregexp.New(`^(bool|error|float\d+|string|u?int\d*|context\.Context|\*os\.File|time\.\w+)$`)
 )
 
 // fill marks a buffer, a map or a struct whose content has changed.
@@ -56,19 +62,24 @@ func (t trace) holdsInField(n ast.Node, around []ast.Node) bool {
 
 // fillByCall follows a call of another package, as in io.Copy(buffer, file) or buffer.Write(text).
 func (t trace) fillByCall(call *ast.CallExpr, around []ast.Node) {
-	if keepsResult(around) || storesNothing().MatchString(lastWord(call.Fun)) {
+	word := lastWord(call.Fun)
+	if keepsResult(around) || storesNothing().MatchString(word) {
 		return
 	}
 	var targets []name
 	if method, ok := call.Fun.(*ast.SelectorExpr); ok && !t.isPackage(method.X, around) {
 		targets = append(targets, t.of(method.X, around))
 	}
-	for _, arg := range call.Args {
-		if variable := t.of(arg, around); t.containers[variable] {
+	for i, arg := range call.Args {
+		if variable := t.of(arg, around); t.containers[variable] && (i == 0 || !fillsFirstArgument().MatchString(word)) {
 			targets = append(targets, variable)
 		}
 	}
 	if len(targets) == 0 || !t.passesValue(call, around) {
+		return
+	}
+	holds := func(e ast.Expr) bool { return t.holds(e, around) }
+	if !loads().MatchString(word) && !holds(call.Fun) && !slices.ContainsFunc(call.Args, holds) {
 		return
 	}
 	for _, target := range targets {
@@ -127,12 +138,12 @@ func keepsResult(around []ast.Node) bool {
 	case *ast.ExprStmt, *ast.GoStmt, *ast.DeferStmt:
 		return false
 	case *ast.AssignStmt:
-		return !slices.Contains([]string{"_", "err", "n"}, lastWord(parent.Lhs[0]))
+		return slices.ContainsFunc(parent.Lhs, func(to ast.Expr) bool { return !slices.Contains([]string{"_", "err", "n"}, lastWord(to)) })
 	case *ast.BinaryExpr:
 		return lastWord(parent.Y) != "nil"
 	case *ast.ReturnStmt:
 		results := signatureOf(functionAround(around)).Results
-		return results == nil || lastWord(results.List[0].Type) != "error"
+		return results.NumFields() == 0 || lastWord(results.List[0].Type) != "error"
 	case *ast.CallExpr:
 		return !slices.Contains([]string{"AddError", "Must", "check", "must"}, lastWord(parent.Fun)) || keepsResult(around[:last])
 	}
@@ -141,8 +152,7 @@ func keepsResult(around []ast.Node) bool {
 
 // isContainerType reports whether a call may change a variable of that type. The type may be nil.
 func isContainerType(typ ast.Expr) bool {
-	id, plain := typ.(*ast.Ident)
-	return typ != nil && lastWord(typ) != "Context" && (!plain || !basicType().MatchString(id.Name))
+	return typ != nil && !plainType().MatchString(typeName(typ))
 }
 
 func makesContainer(value ast.Node) bool {

@@ -13,6 +13,7 @@ import ("bytes"; "cmp"; "embed"; "fmt"; "io/fs"; "log/slog"; "slices"; "strings"
 var (
 	embedded embed.FS
 	either   fs.FS
+	assets   fs.FS = embedded
 )
 
 func put(m map[string]string, text string) { m["key"] = text }
@@ -30,11 +31,11 @@ func (a *App) add(p *recipes.Play, h *recipes.Host) error {
 
 // reachesV reports whether some statements give the variable v a value from a file.
 func reachesV(t *testing.T, code string, reads Reads) bool {
-	found := Calls(fmt.Appendf(nil, aroundCode, "h.Do(raw); "+code), nil, reads)
+	found := Calls(map[string][]byte{"app.go": fmt.Appendf(nil, aroundCode, "h.Do(raw); "+code)}, reads)
 	if len(found) == 0 {
 		t.Errorf("invalid Go: %s", code)
 	}
-	return found[Call{Line: strings.Count(aroundCode, "\n") + 1}]
+	return found[Call{File: "app.go", Line: strings.Count(aroundCode, "\n") + 1}]
 }
 
 func TestIndirectValues(t *testing.T) {
@@ -81,6 +82,14 @@ func TestIndirectValuesFromUnknownCode(t *testing.T) {
 func TestValuesBesideAFile(t *testing.T) {
 	for _, code := range []string{
 		`v, _ := fs.ReadFile(embedded, "conf")`,
+		`v, _ := fs.ReadFile(assets, "conf")`,
+		`v := []string{}; fmt.Fprintln(os.Stderr, v, len(raw))`,
+		`v := map[string]string{}; p.AddError(lib.Parse(raw).Execute(&out, v))`,
+		`var v *os.File; fmt.Fprint(v, len(raw))`,
+		`var v time.Duration; lib.Send(raw, v)`,
+		`v := http.Header{}; v.Set("a", "b")`,
+		`v := &Config{}; p.AddError(v.Validate()); p.AddError(lib.Validate(v))`,
+		`v := []string{}; _, ok := slices.BinarySearch(v, string(raw))`,
 		`v := "path"; os.Chmod(v, mode(raw))`,
 		`v := map[string]string{}; text, err := files.RenderFile("conf", v)`,
 		`v := map[string]string{}; show(v, string(raw))`,

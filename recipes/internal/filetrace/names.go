@@ -20,13 +20,14 @@ type set map[name]bool
 type names struct {
 	types      map[name]ast.Expr // of all variables; nil if the type is not written
 	containers set               // variables that a call may fill
+	copies     map[name]name     // the variable that is the initial value of another
 	functions  map[name][]ast.Node
 	ofFunction map[ast.Node]name // a literal has that of its variable, if any
 	called     set
 }
 
 func namesIn(files []*ast.File) names {
-	all := names{map[name]ast.Expr{}, set{}, map[name][]ast.Node{}, map[ast.Node]name{}, set{}}
+	all := names{map[name]ast.Expr{}, set{}, map[name]name{}, map[name][]ast.Node{}, map[ast.Node]name{}, set{}}
 	inspect(files, all.add)
 	for function, n := range all.ofFunction {
 		all.functions[n] = append(all.functions[n], function)
@@ -59,6 +60,9 @@ func (all names) add(n ast.Node, around []ast.Node) {
 	case *ast.ValueSpec:
 		for _, id := range n.Names {
 			declare(id, n.Type)
+		}
+		if len(n.Values) > 0 {
+			all.copies[all.of(n.Names[0], around)] = all.of(n.Values[0], around)
 		}
 	case *ast.RangeStmt:
 		declare(n.Key, nil)
@@ -111,6 +115,19 @@ func (all names) isPackage(e ast.Expr, around []ast.Node) bool {
 	_, plain := e.(*ast.Ident)
 	_, declared := all.types[all.of(e, around)]
 	return plain && !declared
+}
+
+// typeName returns a named type or a pointer to one as it is written, and "" for other types.
+func typeName(typ ast.Expr) string {
+	switch typ := typ.(type) {
+	case *ast.Ident:
+		return typ.Name
+	case *ast.SelectorExpr:
+		return typeName(typ.X) + "." + typ.Sel.Name
+	case *ast.StarExpr:
+		return "*" + typeName(typ.X)
+	}
+	return ""
 }
 
 // inspect visits each node, with those around it.

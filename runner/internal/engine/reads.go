@@ -24,7 +24,7 @@ func (b *builder) countReads(build func()) {
 	}
 }
 
-// probeForReads reports whether the play reads files, and may build it to find out. [builder.endComparison] must follow.
+// probeForReads reports whether the play reads files, and may call [builder.buildToCompare] to find out.
 func (b *builder) probeForReads() bool {
 	for b.readingBuilds > 0 && b.readingBuilds < enoughReadingBuilds {
 		_, _ = b.buildToCompare(b.facts) // only its reads matter
@@ -32,8 +32,9 @@ func (b *builder) probeForReads() bool {
 	return b.readingBuilds > 0
 }
 
-// confirmReads is like probeForReads, for a play that is about to run. After its stages, a build may skip
-// the code in question. It returns the play to run, which has to be the latest if it has late functions.
+// confirmReads is like probeForReads, for a play that is about to run. Afterwards, a build may no longer reach
+// its reads. It takes back the effects of its builds, and returns the play to run, which has to be the latest
+// if it has late functions.
 func (b *builder) confirmReads(ctx context.Context, play *recipes.Play) (toRun *recipes.Play, reads bool, err error) {
 	if b.readingBuilds == 0 || b.readingBuilds >= enoughReadingBuilds || !b.dependsOnReads(play) {
 		return play, b.readingBuilds > 0, nil
