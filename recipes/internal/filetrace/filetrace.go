@@ -9,6 +9,7 @@ import (
 	"go/parser"
 	"go/token"
 	"maps"
+	"path/filepath"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
@@ -66,7 +67,7 @@ func callsOfPackage(positions *token.FileSet, files []*ast.File, reads Reads) ma
 		}
 		if slices.ContainsFunc(args, func(arg ast.Expr) bool { return t.holds(arg, around) }) {
 			at := positions.Position(call.Lparen)
-			calls[Call{at.Filename, at.Line, after}] = true
+			calls[Call{filepath.Base(at.Filename), at.Line, after}] = true
 		}
 	})
 	return calls

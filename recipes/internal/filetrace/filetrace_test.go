@@ -112,7 +112,7 @@ func TestCalls(t *testing.T) {
 
 func TestCallsOfSeveralFiles(t *testing.T) {
 	found := Calls(map[string][]byte{
-		"a.go":     []byte(`package app; func ship(h *Host) { h.Do(text) }`),
+		"a.go":     []byte("//line /src/a.go:1\npackage app; func ship(h *Host) { h.Do(text) }"),
 		"b.go":     []byte(`package app; var text []byte; func build(p *Play) { text, _ = os.ReadFile("conf") }`),
 		"c.go":     []byte(`package app; func show(h *Host) { h.Do(text) }; func unfinished() () { return g() }`),
 		"other.go": []byte(`package main; func ship(h *Host) { h.Do(text) }`),

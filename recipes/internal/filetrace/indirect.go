@@ -19,7 +19,9 @@ var (
 	fillsFirstArgument = lazyregexp.New(`^([cC]opy(N|Buffer)?|Execute(Template)?|Fprint(f|ln)?)$`)
 
 	// loads matches the calls of unknown code that may fill a variable with data of their own.
-	loads = lazyregexp.New(`^(Copy|Decode|Execute|Fetch|Get|Load|Parse|Read|Refresh|Reload|Render|Scan|Unmarshal|WriteTo)`)
+	loads = lazyregexp.New(`^(Must)?(Copy|Decode|Execute|Fetch|Get|Load|Parse|Read|Refresh|Reload|Render|Scan|Unmarshal|WriteTo)`)
+
+	errorOrCount = lazyregexp.New(`^(_|n|written|err\w*|\w*[eE]rr)$`)
 
 	// plainType matches the types in whose values a call cannot store a file.
 	plainType = lazyregexp.New(`^(bool|error|float\d+|string|u?int\d*|context\.Context|\*os\.File|time\.\w+)$`)
@@ -70,8 +72,12 @@ func (t trace) fillByCall(call *ast.CallExpr, around []ast.Node) {
 	if method, ok := call.Fun.(*ast.SelectorExpr); ok && !t.isPackage(method.X, around) {
 		targets = append(targets, t.of(method.X, around))
 	}
-	for i, arg := range call.Args {
-		if variable := t.of(arg, around); t.containers[variable] && (i == 0 || !fillsFirstArgument().MatchString(word)) {
+	args := slices.DeleteFunc(slices.Clone(call.Args), func(arg ast.Expr) bool { return lastWord(arg) == "ctx" })
+	if fillsFirstArgument().MatchString(word) {
+		args = args[:min(len(args), 1)]
+	}
+	for _, arg := range args {
+		if variable := t.of(arg, around); t.containers[variable] {
 			targets = append(targets, variable)
 		}
 	}
@@ -138,7 +144,7 @@ func keepsResult(around []ast.Node) bool {
 	case *ast.ExprStmt, *ast.GoStmt, *ast.DeferStmt:
 		return false
 	case *ast.AssignStmt:
-		return slices.ContainsFunc(parent.Lhs, func(to ast.Expr) bool { return !slices.Contains([]string{"_", "err", "n"}, lastWord(to)) })
+		return slices.ContainsFunc(parent.Lhs, func(to ast.Expr) bool { return !errorOrCount().MatchString(lastWord(to)) })
 	case *ast.BinaryExpr:
 		return lastWord(parent.Y) != "nil"
 	case *ast.ReturnStmt:

@@ -46,6 +46,8 @@ func TestIndirectValues(t *testing.T) {
 		`v := new(Config); if err := json.Unmarshal(raw, v); err != nil { return err }`,
 		`v := &strings.Builder{}; p.AddError(a.Template.Execute(v, raw))`,
 		`f, _ := os.Open("conf"); var v [8]byte; n, _ := f.Read(v[:])`,
+		`var v bytes.Buffer; _, writeErr := v.Write(raw)`,
+		`v := new(bytes.Buffer); lib.Execute(ctx, v, raw)`,
 		`v := make([]byte, 8); copy(v, raw)`,
 		`v := map[string]string{}; put(v, string(raw))`,
 		`var v file.Content; v.Body = string(raw)`,
@@ -70,6 +72,7 @@ func TestIndirectValuesFromUnknownCode(t *testing.T) {
 		`v := cmp.Or(a.Store, fallback).Get("conf")`,
 		`v := slices.Clone(a.Stores)[0].Get("conf")`,
 		`v, _ := fs.ReadFile(either, "conf")`,
+		`v := &Config{}; lib.MustLoad("conf", v)`,
 		`p.AddError(a.Config.Reload()); v := a.Config.Version`,
 		`var v string; a.Store.Each(func(line string) { v += line })`,
 	} {
