@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"os"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
@@ -165,6 +167,59 @@ func TestGoRoleWhoseBranchHasEffectsAndHidesItsFile(t *testing.T) {
 	l.ships(withAppName("lookup('file', 'count', errors='ignore') or 'none'"), "none", false)
 	l.write("built", "old")
 	l.ships(withAppName("lookup('file', 'built')"), "old", true)
+}
+
+func TestGoRoleWhoseBranchHasEffectsAndATemplate(t *testing.T) {
+	var calls atomic.Int64
+	l := newShipperLab(t, func(s shipper) {
+		s.state.Conf = s.text
+		s.After(s.Task(s.run("echo new | tee built")), func(h *recipes.Host, r recipes.Result) error {
+			if r.Stdout != "" {
+				calls.Add(1)
+			}
+			playbook.Task(h, "template: {src: conf.j2, dest: "+s.dir+"/a/app}", s.state)
+			h.Do(s.write("a/other", "constant"))
+			return nil
+		})
+	}, "a")
+	l.write("roles/app/templates/conf.j2", "{{ app_conf }}")
+	l.ships("\nroles: [app]", "old", true)
+	if n := calls.Load(); n > 3 {
+		t.Errorf("the function has had %d calls", n)
+	}
+}
+
+func TestGoRoleWhoseBranchHasEffectsAndATime(t *testing.T) {
+	var calls atomic.Int64
+	l := newShipperLab(t, func(s shipper) {
+		release := time.Now().Format("20060102150405")
+		s.After(s.Task(s.run("sleep 1; echo real")), func(h *recipes.Host, r recipes.Result) error {
+			if r.Stdout != "" {
+				calls.Add(1)
+				h.Do(s.ship(release))
+			}
+			return nil
+		})
+	}, "a")
+	l.apply(l.play("\nroles: [app]"))
+	if n := calls.Load(); n > 6 {
+		t.Errorf("the function has had %d calls", n)
+	}
+}
+
+// A new build has another value here, although no file has changed.
+func TestGoRoleWhoseBranchSetsAValueOnce(t *testing.T) {
+	var once sync.Once
+	newShipperLab(t, func(s shipper) {
+		mode := "follower"
+		s.After(s.Task(s.run("echo real")), func(h *recipes.Host, r recipes.Result) error {
+			if r.Stdout != "" {
+				once.Do(func() { mode = "leader" })
+				playbook.Task(h, s.shell("echo "+mode+" >a/app"))
+			}
+			return nil
+		})
+	}, "a").ships("\nroles: [app]", "leader", false)
 }
 
 func TestGoRoleThatChangesThisMachineOverSSH(t *testing.T) {

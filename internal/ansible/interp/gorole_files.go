@@ -301,7 +301,7 @@ func checkLocalFiles(c *call) error {
 		b.role.keepSpare()
 	}
 	b.role.remote = !local && !use.fetches && c.run.actions[c.task.Module].run == nil
-	if !b.hasEffects && (local || b.role.changes > 0) {
+	if local || b.role.changes > 0 {
 		usesMore := b.noteIndirectUses(c, code.Step)
 		if usesMore {
 			b.widen()
@@ -313,7 +313,9 @@ func checkLocalFiles(c *call) error {
 	case code.Kind == program.Task && b.scripts != b.role.scripts:
 		b.compare(c.walker)
 		b.scripted = b.suspect
-		b.confirm(c.walker)
+		if len(b.suspect.FromLinesOf(b.values(b.only(isTypedTask)))) > 0 { // no other step would fail
+			b.confirm(c.walker)
+		}
 	}
 	if awaited := b.role.awaited; awaited != nil { // another host may have counted for all
 		awaited.of.built.noteRewrite(c.walker, awaited.Step, nil)
@@ -446,9 +448,11 @@ func (b *builtSteps) checkBranch(c *call) error {
 		return nil
 	}
 	b.compare(c.walker)
-	typed := b.latest.only(func(s *program.Step) bool { return s.Kind == program.Task })
+	typed := b.latest.only(isTypedTask)
 	if len(b.staleAmong(c.walker, b.values(typed))) > 0 {
 		return errStaleFile
 	}
 	return nil
 }
+
+func isTypedTask(s *program.Step) bool { return s.Kind == program.Task }

@@ -2,6 +2,7 @@ package interp
 
 import (
 	"slices"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -226,7 +227,10 @@ func (b *builtSteps) confirm(w *walker) {
 
 func (b *builtSteps) lasting(w *walker, v stepid.Values) stepid.Values {
 	steady := b.values(b.callAgain()).Within(b.values(b.callAgain()))
-	for range stepid.Confirmations(w.ctx) {
+	for n := range stepid.Confirmations(w.ctx) {
+		if n == 1 && b.hasEffects {
+			time.Sleep(time.Second) // a time then differs at once, and not after dozens of calls
+		}
 		again, _, _ := b.difference() // a failed build confirms nothing
 		v = v.Within(again)
 		if len(v) == 0 {
