@@ -98,7 +98,7 @@ func TestHiddenReadFromMemorySucceeds(t *testing.T) {
 	}
 }
 
-// It must not run in parallel either. Every other build overlaps with an unrelated read, as in a busy program.
+// It must not run in parallel either. The first builds overlap with an unrelated read, as in a busy program.
 func TestHiddenReadFromMemorySucceedsBesideOtherReads(t *testing.T) {
 	store := fstest.MapFS{"script": {Data: []byte("echo one >out/app")}}
 	for name, stages := range waysToHideARead() {
@@ -106,7 +106,7 @@ func TestHiddenReadFromMemorySucceedsBesideOtherReads(t *testing.T) {
 			builds := 0
 			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
 				builds++
-				if builds%2 == 1 {
+				if builds <= 2 {
 					a.read("unrelated")
 				}
 				return stages(a, p, store)
