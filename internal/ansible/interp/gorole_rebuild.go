@@ -229,7 +229,7 @@ func (b *builtSteps) lasting(w *walker, v stepid.Values) stepid.Values {
 	steady := b.values(b.callAgain()).Within(b.values(b.callAgain()))
 	for n := range stepid.Confirmations(w.ctx) {
 		if n == 1 && b.hasEffects {
-			time.Sleep(time.Second) // a time then differs at once, and not after dozens of calls
+			time.Sleep(time.Second) // let a timestamp change first, since each build repeats the side effects
 		}
 		again, _, _ := b.difference() // a failed build confirms nothing
 		v = v.Within(again)

@@ -83,7 +83,8 @@ func onlyReads(call *syntax.CallExpr) bool {
 	return false
 }
 
-// literal returns a word without its quotes, or false if the shell may expand it.
+// literal returns a word without its quotes, or false if the shell may expand it. Unlike [text], it
+// never drops a backslash, which would change the meaning of a sed script.
 func literal(word *syntax.Word) (string, bool) {
 	var text strings.Builder
 	for _, part := range word.Parts {

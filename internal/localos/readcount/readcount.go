@@ -16,8 +16,8 @@ type counts struct{ bytesRead, bytesWritten, reads, writes int64 }
 const wakeupSize = 8
 
 // MayRead calls a function, and reports false if the process has read no data meanwhile. Listing a directory is
-// not a read. It reports true on other systems, and if any goroutine has read anything. The runtime itself
-// does now and then, so one answer of true is no proof.
+// not a read. It reports true on other systems, and if any goroutine has read anything. The Go runtime
+// also reads occasionally, so a single call can give a false positive.
 func MayRead(fn func()) bool {
 	before, size := current()
 	fn()
@@ -34,7 +34,7 @@ func MayRead(fn func()) bool {
 	return during.bytesRead != 0 && !during.onlyWakeups()
 }
 
-// onlyWakeups also compares the calls, since a file may have the size of a wakeup that is still unread.
+// onlyWakeups also compares the numbers of calls, so that it does not mistake an 8-byte file for a wakeup.
 func (c counts) onlyWakeups() bool {
 	return c.reads == c.writes && c.bytesRead == c.bytesWritten && c.bytesRead == wakeupSize*c.reads
 }

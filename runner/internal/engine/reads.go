@@ -32,9 +32,8 @@ func (b *builder) probeForReads() bool {
 	return b.readingBuilds > 0
 }
 
-// confirmReads is like probeForReads, for a play that is about to run. Afterwards, a build may no longer reach
-// its reads. It takes back the effects of its builds, and returns the play to run, which has to be the latest
-// if it has late functions.
+// confirmReads calls probeForReads before a play runs, since a later build may skip the reads. It undoes what
+// the extra builds have collected. A play with late functions must be the latest build, so it builds that again.
 func (b *builder) confirmReads(ctx context.Context, play *recipes.Play) (toRun *recipes.Play, reads bool, err error) {
 	if b.readingBuilds == 0 || b.readingBuilds >= enoughReadingBuilds || !b.dependsOnReads(play) {
 		return play, b.readingBuilds > 0, nil
