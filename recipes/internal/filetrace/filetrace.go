@@ -151,6 +151,7 @@ func (t trace) assign(to name, value ast.Node, around []ast.Node) {
 		t.containers[to] = true
 	}
 	t.derive(to, value, around)
+	t.fillAliased(to, value, around)
 }
 
 func (t trace) derive(to name, from ast.Node, around []ast.Node) {
@@ -175,14 +176,7 @@ func (t trace) spreadByCall(call *ast.CallExpr, around []ast.Node) {
 	for _, callee := range callees {
 		all := parameters(callee)
 		for i := 0; i < len(call.Args) && len(all) > 0; i++ {
-			parameter := all[min(i, len(all)-1)]
-			t.assign(parameter, call.Args[i], around)
-			if t.filled[parameter] {
-				t.fill(t.of(call.Args[i], around))
-			}
-			if t.partial[parameter] {
-				t.fillField(t.of(call.Args[i], around))
-			}
+			t.assign(all[min(i, len(all)-1)], call.Args[i], around)
 		}
 	}
 }

@@ -13,6 +13,8 @@ import (
 var (
 	constructor = lazyregexp.New(`^(make$|[nN]ew)`)
 
+	wrapsWriter = lazyregexp.New(`^New(Encoder|Writer\w*)$`)
+
 	// storesNothing matches the calls that only print, lock, close or write a file.
 	storesNothing = lazyregexp.New(`^((Print|Log|Debug|Info|Warn|Error|Fatal)(f|ln|w|Attrs|Context)?|R?(Lock|Unlock)|Close|Done|Wait|WriteFile)$`)
 
@@ -32,6 +34,26 @@ func (t trace) fill(container name) {
 	if container.isValue() && !t.isOfHrun(container) {
 		t.holders[container] = true
 		t.filled[container] = true
+	}
+}
+
+// fillAliased follows a store through a parameter, a pointer or a wrapper back to the value that it was made from.
+func (t trace) fillAliased(alias name, value ast.Node, around []ast.Node) {
+	if call, ok := value.(*ast.CallExpr); ok && len(call.Args) > 0 && wrapsWriter().MatchString(lastWord(call.Fun)) {
+		t.fillAliased(alias, call.Args[0], around)
+		return
+	}
+	if pointer, ok := value.(*ast.UnaryExpr); ok && pointer.Op == token.AND {
+		value = pointer.X
+	}
+	if member, ok := value.(*ast.SelectorExpr); ok && t.isPackage(member.X, around) { // such as os.Stdout
+		return
+	}
+	if t.filled[alias] {
+		t.fill(t.of(value, around))
+	}
+	if t.partial[alias] {
+		t.fillField(t.of(value, around))
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 
 const aroundCode = `package app
 
-import ("bytes"; "cmp"; "embed"; "fmt"; "io/fs"; "log/slog"; "slices"; "strings"; "sync"; "github.com/hrun-dev/hrun/recipes")
+import ("bytes"; "cmp"; "embed"; "encoding"; "fmt"; "io/fs"; "log/slog"; "slices"; "strings"; "sync"; "github.com/hrun-dev/hrun/recipes")
 
 var (
 	embedded embed.FS
@@ -54,6 +54,11 @@ func TestIndirectValues(t *testing.T) {
 		`v := &Config{}; setBody(v, raw)`,
 		`var v strings.Builder; v.WriteString(string(raw))`,
 		`v := new(string); *v = string(raw)`,
+		`var v string; alias := &v; *alias = string(raw)`,
+		`v := map[string]string{}; alias := v; alias["key"] = string(raw)`,
+		`var v Config; alias := &v; alias.Body = raw`,
+		`var v bytes.Buffer; w := tar.NewWriter(gzip.NewWriter(&v)); w.Write(raw)`,
+		`v := new(bytes.Buffer); zipped := gzip.NewWriter(v); w := tar.NewWriter(zipped); w.Write(raw)`,
 		`c := make(chan []byte, 1); c <- raw; v := <-c`,
 		`var _, v, _ = bytes.Cut(raw, nil)`,
 		`v := "stable"; if len(raw) > 0 { v = "beta" }`,
@@ -71,6 +76,7 @@ func TestIndirectValuesFromUnknownCode(t *testing.T) {
 	for _, code := range []string{
 		`v := cmp.Or(a.Store, fallback).Get("conf")`,
 		`v := slices.Clone(a.Stores)[0].Get("conf")`,
+		`var m encoding.TextMarshaler = a.Store; v, _ := m.MarshalText()`,
 		`v, _ := fs.ReadFile(either, "conf")`,
 		`v := &Config{}; lib.MustLoad("conf", v)`,
 		`p.AddError(a.Config.Reload()); v := a.Config.Version`,
@@ -103,6 +109,9 @@ func TestValuesBesideAFile(t *testing.T) {
 		`a.mu.Lock(); v := &a.mu`,
 		`c := &Config{}; setBody(c, raw); v := c.Name`,
 		`a.Cluster.Add(p); v := a.Cluster.Name`,
+		`v := "text"; longer := v; longer += string(raw)`,
+		`v := Config{}; copied := v; copied.Body = raw`,
+		`w := json.NewEncoder(os.Stdout); w.Encode(raw); v := a.Stdout`,
 		`a.body = raw; v := a.Name`,
 		`if len(raw) > 0 { v := "constant" }`,
 	} {

@@ -20,6 +20,9 @@ var (
 	// knownName matches the functions and methods that read no file, whatever their package.
 	knownName = lazyregexp.New(`^(Error|Format|Getenv|Getpid|Getuid|Getwd|Hostname|(Join|Split)HostPort|LookupEnv|Parse(CIDR|IP)|Reveal|Seconds|String|TempDir|UserHomeDir)$`)
 
+	// openType matches the interfaces of known packages, which any code may implement.
+	openType = lazyregexp.New(`^(Formatter|Getter|LogValuer|Scanner|\w*(Appender|Marshaler|Stringer|Unmarshaler))$`)
+
 	majorVersion = lazyregexp.New(`/v\d+$`)
 )
 
@@ -71,7 +74,7 @@ func (t trace) isKnownType(typ ast.Expr, around []ast.Node) bool {
 		typ = pointer.X
 	}
 	imported, ok := typ.(*ast.SelectorExpr)
-	return ok && importsKnown(around[0].(*ast.File), lastWord(imported.X))
+	return ok && !openType().MatchString(imported.Sel.Name) && importsKnown(around[0].(*ast.File), lastWord(imported.X))
 }
 
 // returnsArgument reports whether a generic function may pass on a value of any type.
