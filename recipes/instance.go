@@ -10,6 +10,7 @@ type Instance interface {
 
 // buildRecipe builds r, and labels what an [Instance] adds.
 func (p *Play) buildRecipe(r Recipe) error {
+	p.noteRecipe(r)
 	build := func() error { return r.Build(p) }
 	instance, ok := r.(Instance)
 	if !ok || instance.InstanceName() == "" {

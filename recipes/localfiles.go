@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -211,8 +212,8 @@ var (
 	directoryListing = lazyregexp.New(`(\.Glob|\.ReadDir|\.WalkDir|filepath\.Walk)\(`)
 )
 
-// sourceHas reports whether the package of some stage or step has a text. Built-in recipes do not count.
-func (p *Play) sourceHas(pattern *regexp.Regexp) bool {
+// sourceFiles returns those that add stages or steps. Built-in recipes do not count.
+func (p *Play) sourceFiles() []string {
 	files := map[string]bool{}
 	for caller := range p.stageCallers() {
 		file, _ := caller.Position()
@@ -226,10 +227,13 @@ func (p *Play) sourceHas(pattern *regexp.Regexp) bool {
 			}
 		}
 	}
-	for file, known := range files {
-		if !known {
-			continue
-		}
+	maps.DeleteFunc(files, func(_ string, own bool) bool { return !own })
+	return slices.Sorted(maps.Keys(files))
+}
+
+// sourceHas reports whether the package of one of those has a text.
+func (p *Play) sourceHas(pattern *regexp.Regexp) bool {
+	for _, file := range p.sourceFiles() {
 		text := p.readSource(file)
 		has := program.PerJob(p.Context(), [2]string{file, pattern.String()}, func() bool {
 			return pattern.Match(text.own()) || slices.ContainsFunc(text.siblings(), pattern.Match)

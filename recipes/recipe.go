@@ -69,7 +69,8 @@ type Play struct {
 	given         secret.Set // secrets in parameters and variables
 
 	recipe Recipe // that is being built, as the run has got it
-	final  bool   // see [Play.RefuseUndo]
+	built  []builtRecipe
+	final  bool // see [Play.RefuseUndo]
 
 	secretive atomic.Bool // a parameter or decoded variable holds a secret, possibly empty
 

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/program/cachedfile"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/tasks"
@@ -29,6 +30,8 @@ type Outline struct {
 	ListsFiles func() bool // reports whether the source of its steps seems to read a directory, or a file that may list others
 
 	ListsDirectories func() bool // is like ListsFiles, but only for a directory
+
+	Caches func() []cachedfile.Cache // that the source of its steps shows
 
 	Timeline Timeline
 
@@ -57,6 +60,7 @@ func OutlineOf(ctx context.Context) *Outline {
 			Hides:            func() bool { return false },
 			ListsFiles:       func() bool { return false },
 			ListsDirectories: func() bool { return false },
+			Caches:           func() []cachedfile.Cache { return nil },
 			AfterFuncs:       func(int) []*AfterFunc { return nil },
 			Targets:          func(int) []inventory.Host { return nil },
 			LocalTasks:       func(int) []LocalTask { return nil },

@@ -19,6 +19,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	ansible "github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/cachedfile"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/value/decode"
@@ -240,6 +241,7 @@ func (r *goRole) Build(a interp.Arrival) (*interp.GoWork, error) {
 	faults := b.run(a, role, r.outer.Secrets)
 	work := &interp.GoWork{Assigned: b.assigned, Warnings: b.play.Warnings, Tags: b.tagsOf, Place: r.placeOf, YAML: b.yamlOf, Expand: b.expand}
 	work.HoldsFile = b.holdsFile
+	work.Caches = b.caches
 	work.Secrets = secret.Convert(slices.Concat(b.play.KnownSecrets(), b.play.Concealed()), sh.Secret.Reveal)
 	faults = append(faults, b.needs(work), b.lower(work))
 	work.AssignedBefore = b.assignments.before(work.Steps)
@@ -324,6 +326,12 @@ func (b *building) holdsFile(s *program.Step) bool {
 	return slices.ContainsFunc(program.OutlineOf(b.play.Context()).AfterFuncs(0), func(fn *program.AfterFunc) bool {
 		return fn.Line == line && fn.HoldsFile.ShowsRead()
 	})
+}
+
+func (b *building) caches() []cachedfile.Cache {
+	b.role.running.Lock()
+	defer b.role.running.Unlock()
+	return program.OutlineOf(b.play.Context()).Caches()
 }
 
 func (b *building) tagsOf(s *program.Step) [][]string {

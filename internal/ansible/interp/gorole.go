@@ -16,6 +16,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/cachedfile"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/tasks"
@@ -86,6 +87,8 @@ type GoWork struct {
 
 	// HoldsFile reports whether the source shows that a branch among Steps uses a local file which the role has read.
 	HoldsFile func(*program.Step) bool
+
+	Caches func() []cachedfile.Cache // see [program.Outline.Caches]
 }
 
 // NotCompiledError says that a playbook uses a Go role that the program lacks.

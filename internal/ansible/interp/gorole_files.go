@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/localos/readcount"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/cachedfile"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/internal/program/writeback"
 )
@@ -111,6 +112,7 @@ func (c *call) watchRole(work *GoWork, first Arrival, seen int64) *builtSteps {
 	if first.frozen == nil {
 		return nil
 	}
+	c.run.cached.Refresh(work.Caches(), 0)
 	role := &builtRole{at: time.Now(), seen: seen, counts: map[string]bool{}, conceal: c.run.conceal}
 	sc, a := c.scope, c.repeatedArrival(first)
 	role.again = func() (*GoWork, error) {
@@ -326,6 +328,7 @@ func checkLocalFiles(c *call) error {
 	if b.hasEffects && b.role.changes > 0 && use.writes {
 		b.warnUnlessCurrent(c.walker, code)
 	}
+	b.warnOfCaches(c.walker, code)
 	staysHere := local && c.scope.keywords.DelegateTo != nil
 	for _, s := range steps {
 		around := s.of.built
@@ -383,12 +386,34 @@ func (b *builtSteps) refuse(w *walker, s *goStep, local bool) error {
 }
 
 func warnOfOldFile(w *walker, s *goStep) {
-	line := lineOfStep(s.Step)
-	if s.Kind == program.Stream { // its caller is in package playbook
-		at := s.of.work.YAML(s.Step).Tasks[0].Place
-		line = fmt.Sprint(w.run.Loader.Shown(at.File), ":", at.Line)
+	w.notice(warning.LocalFile.Labelf("%s: this step may use a local file as it was before the role changed it", shownLine(w, s)))
+}
+
+// warnOfCaches only warns, since a role may cache a file so that all hosts get its old content.
+func (b *builtSteps) warnOfCaches(w *walker, s *goStep) {
+	if b.role.seen == 0 && b.role.changes == 0 {
+		return
 	}
-	w.notice(warning.LocalFile.Labelf("%s: this step may use a local file as it was before the role changed it", line))
+	caches := b.work.Caches()
+	w.run.cached.Refresh(caches, 0)
+	for _, cache := range caches {
+		line := shownLine(w, s)
+		if cache.Reaches(line) && w.run.cached.Judge(cache, stepid.Of(b.dataOf(b.work, s.Step)).Texts) != cachedfile.Current {
+			w.notice(warning.LocalFile.Labelf("%s may be out of date: %s", line, cache.Problem()))
+		}
+	}
+}
+
+func shownLine(w *walker, s *goStep) string {
+	if s.Kind != program.Stream {
+		return lineOfStep(s.Step)
+	}
+	y := s.of.work.YAML(s.Step) // its caller is in package playbook
+	if y == nil || len(y.Tasks) == 0 {
+		return lineOfStep(s.Step)
+	}
+	at := y.Tasks[0].Place
+	return fmt.Sprint(w.run.Loader.Shown(at.File), ":", at.Line)
 }
 
 // outdates reports whether a step is out of date. After a script, a typed task is if anything of its line

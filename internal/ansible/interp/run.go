@@ -24,6 +24,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/cachedfile"
 	"github.com/hrun-dev/hrun/internal/program/durable"
 	"github.com/hrun-dev/hrun/internal/program/planinput"
 	"github.com/hrun-dev/hrun/internal/secret"
@@ -92,7 +93,8 @@ type Run struct {
 	usesGo      atomic.Bool // a loader has found a Go role
 	unpublished atomic.Bool // hosts keep their variables to their own worker
 	assigned    assignmentIndex
-	reads       inputs.Reads // for a saved plan
+	reads       inputs.Reads     // for a saved plan
+	cached      cachedfile.Watch // for Go roles
 
 	// Likewise, in check mode:
 	localPending, hostsPending atomic.Bool // a change of the control node, or of the inventory, is only planned

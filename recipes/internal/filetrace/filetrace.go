@@ -11,6 +11,7 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+	"sync"
 
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
@@ -33,6 +34,22 @@ type Call struct {
 // Calls returns those of a directory, given the text of each file by its name. For Host.After, only
 // its function counts. Invalid source counts as empty.
 func Calls(sources map[string][]byte, reads Reads) map[Call]bool {
+	calls := map[Call]bool{}
+	for _, pkg := range parse(sources) {
+		t := newTrace(pkg, reads)
+		t.grow()
+		maps.Copy(calls, t.calls())
+	}
+	return calls
+}
+
+// source is one package.
+type source struct {
+	positions *token.FileSet
+	files     []*ast.File
+}
+
+func parse(sources map[string][]byte) (all []source) {
 	positions := token.NewFileSet()
 	packages := map[string][]*ast.File{}
 	for _, name := range slices.Sorted(maps.Keys(sources)) {
@@ -41,21 +58,20 @@ func Calls(sources map[string][]byte, reads Reads) map[Call]bool {
 			packages[file.Name.Name] = append(packages[file.Name.Name], file)
 		}
 	}
-	calls := map[Call]bool{}
-	for _, files := range packages {
-		maps.Copy(calls, callsOfPackage(positions, files, reads))
+	for _, name := range slices.Sorted(maps.Keys(packages)) {
+		all = append(all, source{positions, packages[name]})
 	}
-	return calls
+	return all
 }
 
-func callsOfPackage(positions *token.FileSet, files []*ast.File, reads Reads) map[Call]bool {
-	t := trace{names: namesIn(files), counted: reads, known: set{}, holders: set{}, filled: set{}, partial: set{}, readers: set{}, building: set{}}
-	for known := -1; known < t.size(); {
-		known = t.size()
-		inspect(files, t.spread)
-	}
+func (s source) callAt(pos token.Pos, after bool) Call {
+	at := s.positions.Position(pos)
+	return Call{filepath.Base(at.Filename), at.Line, after}
+}
+
+func (t trace) calls() map[Call]bool {
 	calls := map[Call]bool{}
-	inspect(files, func(n ast.Node, around []ast.Node) {
+	inspect(t.files, func(n ast.Node, around []ast.Node) {
 		call, ok := n.(*ast.CallExpr)
 		if !ok {
 			return
@@ -66,8 +82,7 @@ func callsOfPackage(positions *token.FileSet, files []*ast.File, reads Reads) ma
 			args = args[1:]
 		}
 		if slices.ContainsFunc(args, func(arg ast.Expr) bool { return t.holds(arg, around) }) {
-			at := positions.Position(call.Lparen)
-			calls[Call{filepath.Base(at.Filename), at.Line, after}] = true
+			calls[t.callAt(call.Lparen, after)] = true
 		}
 	})
 	return calls
@@ -90,6 +105,7 @@ func IsRead(call *ast.CallExpr) bool {
 
 // trace grows until no node adds to it.
 type trace struct {
+	source
 	names
 	counted  Reads
 	known    set // variables whose methods are known; see [trace.isKnown]
@@ -98,6 +114,27 @@ type trace struct {
 	partial  set // structs with a field that is a holder
 	readers  set // functions that read a file when they are called
 	building set // functions that a build calls
+
+	assignments func() assignments
+
+	// only replaces the usual test for a read, and applies outside a build too. It may be nil.
+	only func(call *ast.CallExpr, around []ast.Node) bool
+}
+
+func newTrace(pkg source, reads Reads) trace {
+	declared := namesIn(pkg.files)
+	return trace{
+		source: pkg, names: declared, counted: reads,
+		known: set{}, holders: set{}, filled: set{}, partial: set{}, readers: set{}, building: set{},
+		assignments: sync.OnceValue(func() assignments { return assignmentsIn(pkg.files, declared) }),
+	}
+}
+
+func (t trace) grow() {
+	for known := -1; known < t.size(); {
+		known = t.size()
+		inspect(t.files, t.spread)
+	}
 }
 
 func (t trace) size() int {
@@ -206,11 +243,13 @@ func (t trace) reads(n ast.Node, around []ast.Node) bool {
 	}
 	f, qualified := call.Fun.(*ast.SelectorExpr)
 	switch {
+	case t.only != nil:
+		return t.only(call, around) || !t.isImported(call.Fun, around) && t.readers[t.of(call.Fun, around)]
 	case qualified && t.isEmbedded(f.X):
 		return false
 	case t.counted == Possible && t.isUnknown(call, around):
 		return !slices.ContainsFunc(call.Args, t.isEmbedded)
-	case qualified && t.isPackage(f.X, around):
+	case t.isImported(call.Fun, around):
 		return IsRead(call) && !slices.ContainsFunc(call.Args, t.isEmbedded)
 	}
 	return t.readers[t.of(call.Fun, around)]
@@ -229,7 +268,7 @@ func (t trace) holds(code ast.Node, around []ast.Node) (found bool) {
 		if takes(n, "Play") { // a whole recipe is not a value
 			return false
 		}
-		found = found || t.holders[t.of(n, around)] || t.holdsInField(n, around) || t.reads(n, around) && t.inBuild(around)
+		found = found || t.holders[t.of(n, around)] || t.holdsInField(n, around) || t.reads(n, around) && (t.only != nil || t.inBuild(around))
 		return !found
 	})
 	return found

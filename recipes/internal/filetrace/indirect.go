@@ -46,7 +46,7 @@ func (t trace) fillAliased(alias name, value ast.Node, around []ast.Node) {
 	if pointer, ok := value.(*ast.UnaryExpr); ok && pointer.Op == token.AND {
 		value = pointer.X
 	}
-	if member, ok := value.(*ast.SelectorExpr); ok && t.isPackage(member.X, around) { // such as os.Stdout
+	if t.isImported(value, around) { // such as os.Stdout
 		return
 	}
 	if t.filled[alias] {

@@ -39,7 +39,7 @@ func (all names) add(n ast.Node, around []ast.Node) {
 	declare := func(variable, typ ast.Expr) {
 		declared := name{functionAround(around), lastWord(variable)}
 		all.types[declared] = typ
-		if isContainerType(typ) && !isReceiver(n, declared.in) {
+		if isContainerType(typ) && !all.isReceiver(declared) {
 			all.containers[declared] = true
 		}
 	}
@@ -117,6 +117,11 @@ func (all names) isPackage(e ast.Expr, around []ast.Node) bool {
 	return plain && !declared
 }
 
+func (all names) isImported(n ast.Node, around []ast.Node) bool {
+	member, qualified := n.(*ast.SelectorExpr)
+	return qualified && all.isPackage(member.X, around)
+}
+
 // typeName returns a named type or a pointer to one as it is written, and "" for other types.
 func typeName(typ ast.Expr) string {
 	switch typ := typ.(type) {
@@ -160,9 +165,19 @@ func functionAround(around []ast.Node) ast.Node {
 	return nil
 }
 
-func isReceiver(field, function ast.Node) bool {
-	method, declared := function.(*ast.FuncDecl)
-	return declared && method.Recv.NumFields() == 1 && method.Recv.List[0] == field
+// isReceiver reports whether a variable is that of a method.
+func (all names) isReceiver(variable name) bool {
+	typ := receiverType(variable.in)
+	return typ != nil && typ == all.types[variable]
+}
+
+// receiverType returns nil unless the node is a method.
+func receiverType(n ast.Node) ast.Expr {
+	method, declared := n.(*ast.FuncDecl)
+	if !declared || method.Recv.NumFields() != 1 {
+		return nil
+	}
+	return method.Recv.List[0].Type
 }
 
 func parameters(function ast.Node) (all []name) {

@@ -53,6 +53,7 @@ type builder struct {
 	paused          pausedBuilds
 	early           earlyReads
 	standing        standing
+	caches          caches
 	sideBuilt       bool // the running build is not the latest
 	writeBacks      writeBacks
 	changedRescues  stepid.Values // see rescues.go

@@ -35,6 +35,7 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	if c.uncompared != nil {
 		c.noteUncompared(c.stepsRun())
 	}
+	c.checkCaches()
 	c.collected.EndStage()
 	if len(c.changes) == 0 && c.late.changed == nil && !c.hasReplacedPair() {
 		c.finishOfStage()

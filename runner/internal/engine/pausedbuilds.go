@@ -49,7 +49,11 @@ func (p *pausedBuild) countReads(part func()) {
 // beforeStage implements [schedule.Scheduler.Starting].
 func (b *builder) beforeStage(s *recipes.Stage) {
 	at := slices.Index(b.done, s)
-	if at < 0 || !b.pauses(b.last) {
+	if at < 0 {
+		return
+	}
+	b.watchCaches(at)
+	if !b.pauses(b.last) {
 		return
 	}
 	if b.mayChangeFiles(b.last, at) {

@@ -1,0 +1,79 @@
+package cachedfile
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"os"
+	"strings"
+	"syscall"
+	"testing"
+)
+
+const missing = "missing"
+
+func write(t *testing.T, path, text string) {
+	err := os.RemoveAll(path)
+	if text != missing {
+		err = os.WriteFile(path, []byte(text), 0o600)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestJudge(t *testing.T) {
+	large := strings.Repeat("\xff", maxText)
+	digest := fmt.Sprintf("%x", sha256.Sum256([]byte(large+"1")))
+	for name, c := range map[string]struct {
+		old, now, step string
+		want           Verdict
+	}{
+		"written again":         {"1\n", "1\n", "1", Current},
+		"removed":               {"1\n", missing, "1", Current},
+		"never there":           {missing, missing, "", Current},
+		"new content":           {"1\n", "2\n", "v=2", Current},
+		"old content":           {"1\r\n", "2\r\n", "v=1", Stale},
+		"both":                  {"1\n", "2\n", "from 1 to 2", Unknown},
+		"within a number":       {"1\n", "2\n", "10", Unknown},
+		"old word":              {`{"v": "1.2.3"}`, `{"v": "1.2.4"}`, "app-1.2.3.tgz", Stale},
+		"short word":            {"n=1 name=app", "n=2 name=app", "app 1", Unknown},
+		"lacks an added line":   {"alice\n", "alice\ncarol\n", "alice\n", Stale},
+		"has an added line":     {"alice\n", "alice\ncarol\n", "alice\ncarol\n", Current},
+		"has only the old line": {"alice\n", "alice\ncarol\n", "first=alice", Unknown},
+		"has a removed line":    {"alice\ncarol\n", "alice\n", "alice\ncarol\n", Stale},
+		"old digest":            {large + "1", large + "2", "releases/" + digest[:12], Stale},
+		"made by the run":       {missing, "1", "", Unknown},
+	} {
+		t.Run(name, func(t *testing.T) {
+			path := t.TempDir() + "/file"
+			cache := Cache{Paths: []string{path}, Complete: true, StagesBefore: 1}
+			var w Watch
+			for stages, text := range []string{c.old, c.now} {
+				write(t, path, text)
+				w.Refresh([]Cache{cache}, stages)
+			}
+			if got := w.Judge(cache, []string{c.step}); got != c.want {
+				t.Errorf("got %d, want %d", got, c.want)
+			}
+			cache.StagesBefore = 0
+			if got := w.Judge(cache, []string{c.step}); got != min(c.want, Unknown) {
+				t.Errorf("got %d for a read before the stage", got)
+			}
+		})
+	}
+}
+
+func TestJudgeWithoutARegularFile(t *testing.T) {
+	dir := t.TempDir()
+	err := syscall.Mkfifo(dir+"/pipe", 0o600)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, cache := range []Cache{{}, {Paths: []string{dir}, Complete: true}, {Paths: []string{dir + "/pipe"}, Complete: true}} {
+		var w Watch
+		w.Refresh([]Cache{cache}, 0)
+		if got := w.Judge(cache, nil); got != Unknown {
+			t.Errorf("got %d for %q", got, cache.Paths)
+		}
+	}
+}

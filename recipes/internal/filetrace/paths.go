@@ -1,0 +1,174 @@
+package filetrace
+
+import (
+	"go/ast"
+	"go/token"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// This file computes the paths that a [Cache] reads.
+
+const (
+	unknownPart = "\x00" // no path contains it
+	maxValues   = 64     // of one expression
+	maxDepth    = 6      // of variables that are made from each other
+)
+
+// Inputs is what a path may be made of, besides constants and the environment.
+type Inputs struct {
+	Dir    string                     // that Play.Path starts from
+	Fields func(name string) []string // the values that the recipes have in a field
+}
+
+// Paths returns those that the cache may read. Complete is false if it may read others.
+func (c Cache) Paths(in Inputs) (paths []string, complete bool) {
+	e := evaluator{assignments: c.assignments, reach: c.reach, Inputs: in}
+	for _, read := range c.reads {
+		call := read.expr.(*ast.CallExpr)
+		args := call.Args
+		if lastWord(call.Fun) != "ParseFiles" {
+			args = args[:min(len(args), 1)]
+		}
+		for _, arg := range args {
+			paths = append(paths, e.evaluate(arg, read.around)...)
+		}
+	}
+	count := len(paths)
+	paths = slices.DeleteFunc(paths, func(path string) bool { return strings.ContainsAny(path, unknownPart+"*?[") })
+	return paths, len(paths) == count
+}
+
+// assignments has the values that each variable and parameter gets anywhere in a package.
+type assignments struct {
+	names
+	values map[name][]located
+}
+
+func assignmentsIn(files []*ast.File, declared names) assignments {
+	all := assignments{declared, map[name][]located{}}
+	inspect(files, all.add)
+	return all
+}
+
+func (all assignments) add(n ast.Node, around []ast.Node) {
+	assign := func(to name, value ast.Expr) {
+		all.values[to] = append(all.values[to], located{value, append(slices.Clone(around), n)})
+	}
+	switch n := n.(type) {
+	case *ast.AssignStmt:
+		for i, to := range n.Lhs {
+			value := n.Rhs[min(i, len(n.Rhs)-1)]
+			if n.Tok == token.ADD_ASSIGN {
+				value = &ast.BinaryExpr{X: to, Op: token.ADD, Y: value}
+			}
+			assign(all.of(to, around), value)
+		}
+	case *ast.ValueSpec:
+		for i, value := range n.Values[:min(len(n.Values), len(n.Names))] {
+			assign(all.of(n.Names[i], around), value)
+		}
+	case *ast.CallExpr:
+		for _, callee := range all.functions[all.of(n.Fun, around)] {
+			each := parameters(callee)
+			for i := range min(len(each), len(n.Args)) {
+				assign(each[i], n.Args[i])
+			}
+		}
+	}
+}
+
+type evaluator struct {
+	assignments
+	reach
+	Inputs
+	depth int
+}
+
+// evaluate returns the texts that an expression may have, at least one.
+func (e evaluator) evaluate(expr ast.Expr, around []ast.Node) (texts []string) {
+	switch expr := ast.Unparen(expr).(type) {
+	case *ast.BasicLit:
+		text, err := strconv.Unquote(expr.Value)
+		if err == nil {
+			texts = []string{text}
+		}
+	case *ast.BinaryExpr:
+		texts = e.combine([]ast.Expr{expr.X, expr.Y}, around, func(a, b string) string { return a + b })
+	case *ast.CallExpr:
+		texts = e.call(expr, around)
+	case *ast.SelectorExpr:
+		if e.isReceiver(e.of(expr.X, around)) {
+			texts = e.Fields(expr.Sel.Name)
+		}
+	case *ast.Ident:
+		texts = e.variable(e.of(expr, around))
+	}
+	texts = slices.Compact(slices.Sorted(slices.Values(texts)))
+	if len(texts) == 0 || len(texts) > maxValues {
+		return []string{unknownPart}
+	}
+	return texts
+}
+
+func (e evaluator) variable(v name) (texts []string) {
+	e.depth++
+	if e.depth > maxDepth {
+		return nil
+	}
+	for _, value := range e.values[v] {
+		call, isArgument := value.around[len(value.around)-1].(*ast.CallExpr)
+		if isArgument && e.helpers[e.ofFunction[v.in]] && !e.calls[call] { // the helper reads another file there
+			continue
+		}
+		texts = append(texts, e.evaluate(value.expr, value.around)...)
+	}
+	return texts
+}
+
+func (e evaluator) call(call *ast.CallExpr, around []ast.Node) []string {
+	f, qualified := call.Fun.(*ast.SelectorExpr)
+	switch {
+	case !qualified:
+		return nil
+	case typeName(f) == "filepath.Join", typeName(f) == "path.Join":
+		return e.combine(call.Args, around, func(a, b string) string { return filepath.Join(a, b) })
+	case typeName(f) == "os.Getenv":
+		return e.combine(call.Args, around, func(_, key string) string { return os.Getenv(key) })
+	case f.Sel.Name == "Path" && e.isOfHrun(e.of(f.X, around)):
+		return e.combine(call.Args, around, func(_, path string) string { return e.besideSource(path) })
+	}
+	return nil
+}
+
+func (e evaluator) besideSource(path string) string {
+	if filepath.IsAbs(path) {
+		return path
+	}
+	return filepath.Join(e.Dir, path)
+}
+
+// combine joins each value of an operand to each result so far, starting from "".
+func (e evaluator) combine(operands []ast.Expr, around []ast.Node, join func(a, b string) string) []string {
+	texts := []string{""}
+	for _, operand := range operands {
+		var longer []string
+		for _, b := range e.evaluate(operand, around) {
+			for _, a := range texts {
+				joined := unknownPart
+				if a != unknownPart && b != unknownPart {
+					joined = join(a, b)
+				}
+				longer = append(longer, joined)
+			}
+		}
+		if len(longer) > maxValues {
+			return nil
+		}
+		texts = longer
+	}
+	return texts
+}
