@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/redact/outlet"
 	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner"
@@ -18,6 +19,8 @@ import (
 type progress struct {
 	hosts  map[string]*hostProgress
 	policy outlet.Policy
+	stages map[string]bool // that the plan lists
+	beyond bool            // another stage has begun
 }
 
 type hostProgress struct {
@@ -27,11 +30,12 @@ type hostProgress struct {
 }
 
 func newProgress(saved plan.Plan, policy outlet.Policy) *progress {
-	p := &progress{map[string]*hostProgress{}, policy}
+	p := &progress{hosts: map[string]*hostProgress{}, policy: policy, stages: map[string]bool{}}
 	for _, t := range saved.Tasks {
 		if saved.Format < 6 && t.Result != report.OK { // it does not say, so any task may
 			t.UsesResults = true
 		}
+		p.stages[t.Stage] = true
 		h := p.host(t.Host)
 		h.ahead = append(h.ahead, t)
 	}
@@ -51,6 +55,7 @@ func (p *progress) before(out report.Reporter) report.Reporter {
 	changed := false
 	return report.Func(func(e report.Event) {
 		if e.Kind == report.Task && e.Result != report.Skipped {
+			p.beyond = p.beyond || !p.stages[e.Stage]
 			p.host(e.Host).note(e, report.Event{Task: p.policy.Title(e.Task, e.Playbook)}.Title())
 		}
 		changed = changed || e.Result == report.Changed
@@ -140,7 +145,7 @@ func (p *progress) describe(result runner.Result, interrupted bool) string {
 	for _, name := range slices.Sorted(maps.Keys(p.hosts)) {
 		state := ""
 		if h := stopped[name]; h != nil {
-			state = h.describe()
+			state = h.describe(p.beyond)
 		}
 		state = cmp.Or(state, "    finished\n")
 		if hosts[state] == nil {
@@ -156,14 +161,19 @@ func (p *progress) describe(result runner.Result, interrupted bool) string {
 }
 
 // describe returns "" if nothing is left to do.
-func (h *hostProgress) describe() (text string) {
-	var left []string
+func (h *hostProgress) describe(beyond bool) (text string) {
+	var left, unlisted []string
 	for _, t := range h.ahead {
-		if title := (report.Event{Task: t.Task}).Title(); t.Result != report.OK && !slices.Contains(h.failed, title) {
+		title := report.Event{Task: t.Task}.Title()
+		switch {
+		case t.Result == report.OK, slices.Contains(h.failed, title):
+		case t.ID == program.RestOfPlay && beyond:
+			unlisted = append(unlisted, title)
+		default:
 			left = append(left, title)
 		}
 	}
-	if left == nil && h.failed == nil {
+	if left == nil && unlisted == nil && h.failed == nil {
 		return ""
 	}
 	line := func(label string, titles []string) {
@@ -173,6 +183,7 @@ func (h *hostProgress) describe() (text string) {
 	}
 	line("changed", h.changed)
 	line("stopped at", h.failed)
+	line("begun", unlisted)
 	line("not done", left)
 	return text
 }
