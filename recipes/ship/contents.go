@@ -134,7 +134,7 @@ func (c contents) checkProgram(name string) error {
 
 // tasks returns a tree, and an upload for each file that is too large for it.
 func (c contents) tasks(dir string) []tasks.Task {
-	tree := file.Tree{Path: dir, Mode: 0o755, Owner: root}
+	tree := file.Tree{Path: dir, Mode: 0o755, Owner: root, Entries: []file.Entry{}} // nil would look like an empty local directory
 	var uploads []tasks.Task
 	for _, name := range slices.Sorted(maps.Keys(c.entries)) {
 		e := c.entries[name]

@@ -196,3 +196,10 @@ func TestUnitRunsTheMigrationOfItsOwnRelease(t *testing.T) {
 		t.Errorf("the unit does not end with %q:\n%s", want, got)
 	}
 }
+
+func TestReleaseOfOneLargeFileIsNoEmptyDirectory(t *testing.T) {
+	dir := directory(t, fstest.MapFS{"app": {Data: make([]byte, 2<<20), Mode: 0o700}})
+	if tasksOf[file.Tree](t, "", Service{Name: "app", Directory: dir})[0].Entries == nil {
+		t.Error("the run would warn that the tree has no entries")
+	}
+}

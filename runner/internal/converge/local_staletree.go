@@ -100,10 +100,11 @@ func (f *Fleet) staleTreeError(task tasks.Task) error {
 	return nil
 }
 
-// warnOfEmptyTree stands in for the comparison, since only entries know their directory.
+// warnOfEmptyTree stands in for the comparison, since only entries know their directory. file.Entries
+// returns nil for an empty one.
 func (f *Fleet) warnOfEmptyTree(task tasks.Task) {
 	tree, is := treeOf(task)
-	if is && len(tree.Entries) == 0 && f.local.byScript.Load() {
+	if is && tree.Entries == nil && f.local.byScript.Load() {
 		f.cfg.Events.Warn(warning.LocalFile.Labelf("%s has no entries; if the run makes them, read the directory in Build, after the stage that does so", task))
 	}
 }
