@@ -32,7 +32,7 @@ func fileUseOf(w *walker, t *project.Task, sc *scope) fileUse {
 		_, always := s.Task.(command.Run)
 		return fileUse{writes: localuse.MayWrite(s.Task), sends: localuse.SendsFile(s.Task), anyFile: script || sc.keywords.DelegateTo != nil, alwaysRuns: always}
 	}
-	use := fileUse{anyFile: true, fetches: strings.HasSuffix(t.Module, "fetch") || strings.HasSuffix(t.Module, "synchronize")}
+	use := fileUse{anyFile: true, fetches: fetches(t)}
 	switch m := w.run.modules[t.Module]; {
 	case m.Command:
 		script := writtenArgument(t, project.FreeForm) + writtenArgument(t, "cmd")
@@ -44,6 +44,10 @@ func fileUseOf(w *walker, t *project.Task, sc *scope) fileUse {
 	}
 	use.sends = use.sends && !sc.handler // a role cannot clean up after its handlers
 	return use
+}
+
+func fetches(t *project.Task) bool {
+	return strings.HasSuffix(t.Module, "fetch") || strings.HasSuffix(t.Module, "synchronize")
 }
 
 // writtenArgument returns the text of an argument before its evaluation, or "".

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io/fs"
 	"slices"
 	"strings"
 
@@ -43,6 +44,10 @@ type Rehearsal struct {
 	state  vars.State // has what earlier tasks may set as unknown
 	doubts bool       // an earlier task may set any variable
 
+	// An earlier task may change the files that a role reads:
+	delegates   bool // it has a delegate or a connection of its own, or copies from a host
+	onLocalHost bool
+
 	faults []*rehearsed
 }
 
@@ -57,6 +62,7 @@ type rehearsed struct {
 func (h *Rehearsal) Play(p *Play, hosts []string) {
 	conditional := map[value.Place]bool{}
 	mayEnd := false
+	hasLocalHost := slices.ContainsFunc(hosts, func(name string) bool { return p.run.vars.Host(name).Connection.Kind == inventory.Local })
 	h.markUnknown("ansible_failed_task", "ansible_failed_result")
 	for _, q := range p.tree.Prompts {
 		h.markUnknown(q.Name)
@@ -77,7 +83,16 @@ func (h *Rehearsal) Play(p *Play, hosts []string) {
 		default:
 			h.role(p, sc, hosts)
 		}
+		if t.Block == nil && !sc.handler && t.Module != project.GoHandlers {
+			h.delegates = h.delegates || sc.keywords.DelegateTo != nil || sc.keywords.Connection != nil || fetches(t)
+			h.onLocalHost = h.onLocalHost || hasLocalHost
+		}
 	})
+}
+
+// dependsOnFiles reports whether an earlier task may remove the cause of an error.
+func (h *Rehearsal) dependsOnFiles(err error) bool {
+	return h.delegates || h.onLocalHost && errors.Is(err, fs.ErrNotExist)
 }
 
 func (h *Rehearsal) markUnknown(names ...string) {
@@ -126,7 +141,7 @@ func (h *Rehearsal) note(p *Play, v foundTask) {
 // role runs the code of the scope's role for the hosts that are certain to reach it.
 func (h *Rehearsal) role(p *Play, sc *scope, hosts []string) {
 	var assigned []string
-	doubts := false
+	doubts, delegates := false, false
 	for _, host := range hosts {
 		w := p.previewWalker(host)
 		w.state = h.state
@@ -141,6 +156,7 @@ func (h *Rehearsal) role(p *Play, sc *scope, hosts []string) {
 		t.tasks(work.Steps, nil)
 		faults := leaves(errors.Join(err, t.err))
 		sure := !h.doubts && w.ahead.certain && len(work.Needs) == 0 && !slices.ContainsFunc(faults, isUnknown)
+		sure = sure && (errors.As(err, new(*inventory.ParameterError)) || !slices.ContainsFunc(leaves(err), h.dependsOnFiles))
 		for _, fault := range faults {
 			if sure || errors.As(fault, new(*inventory.ParameterError)) && !isUnknown(fault) && !errors.As(fault, new(jinja.Undefined)) {
 				h.add(fullName(sc.role()), host, fault)
@@ -148,6 +164,7 @@ func (h *Rehearsal) role(p *Play, sc *scope, hosts []string) {
 		}
 		for s := range program.Walk(work.Steps...) {
 			doubts = doubts || s.Kind == program.Stream || s.Kind == program.After
+			delegates = delegates || s.Delegated
 		}
 		for _, edit := range vars.Record(nil, work.Assigned.Assign) {
 			assigned = append(assigned, edit.Name)
@@ -156,6 +173,7 @@ func (h *Rehearsal) role(p *Play, sc *scope, hosts []string) {
 		doubts = doubts || !sure
 	}
 	h.markUnknown(assigned...)
+	h.delegates = h.delegates || delegates
 	if doubts {
 		h.doubt()
 	}
