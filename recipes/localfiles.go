@@ -63,11 +63,41 @@ func (p *Play) awaitedBefore(need Need) string {
 }
 
 func (p *Play) hintAtVaryingName(awaited, missing string) {
-	if awaited == missing {
+	if awaited != missing {
+		p.addHint("no stage has made it; if each Build gives the file another name, choose one without a time or a random value")
+	}
+}
+
+var fileAccess = lazyregexp.New(`\.(DirFS|Glob|Open|ReadDir|ReadFile)\(`)
+
+// hintAtLocalStage explains an error that a stage on the control node might have prevented, had it run.
+func (p *Play) hintAtLocalStage(from int) {
+	build := program.BuildOf(p.Context())
+	hasRun := p.known[program.PastHost][program.LocalChangesFact] != ""
+	i := slices.IndexFunc(p.Stages[from:], (*Stage).worksOnControlNode)
+	if i < 0 || hasRun || !build.AwaitsLocalFiles || errors.Is(p.faults, inventory.ErrRequired) {
 		return
 	}
+	s, missing := p.Stages[from+i], missingFile(p.faults) != ""
+	switch host := s.Hosts[0].Name; {
+	case missing && !build.Selects(host):
+		p.addHint("if stage " + s.Name + " makes the file, add " + host + " to the limit")
+	case !missing && p.sourceHas(fileAccess()):
+		p.addHint("if this is about a file that stage " + s.Name + " makes, remove a damaged one, or call Play.Result for its task before you read it")
+	}
+}
+
+func (s *Stage) worksOnControlNode() bool {
+	if len(s.Hosts) != 1 || s.ReadOnly() {
+		return false
+	}
+	h := s.Hosts[0]
+	return program.IsAuxiliary(h.Host) && h.Connection.Kind == inventory.Local && len(h.Work) > 0 && len(h.reported) == 0
+}
+
+func (p *Play) addHint(hint string) {
 	last := &p.faults.Errors[len(p.faults.Errors)-1]
-	*last = fmt.Errorf("%w; no stage has made it; if each Build gives the file another name, choose one without a time or a random value", *last)
+	*last = fmt.Errorf("%w; %s", *last, hint)
 }
 
 // missingFile returns the file that an error is about, if that does not exist, or "".
@@ -118,15 +148,11 @@ func (w Work) mayMake(host inventory.Host, file string) bool {
 
 // noteStage records when a stage was added, and by which code.
 func (p *Play) noteStage(s *Stage) {
-	program.OutlineOf(p.Context()).Timeline.Add(s.Name)
-	callers := p.stageCallers()
+	outline := program.OutlineOf(p.Context())
+	outline.Timeline.Add(s.Name)
 	for _, caller := range program.UserStack() {
-		callers[caller] = true
+		outline.Callers[caller] = true
 	}
-}
-
-func (p *Play) stageCallers() map[program.Caller]bool {
-	return program.PerBuild(p.Context(), "stage callers", func() map[program.Caller]bool { return map[program.Caller]bool{} })
 }
 
 // pauseDuringStage follows each stage. All variants of a recipe get that far before the build pauses.
@@ -215,7 +241,7 @@ var (
 // sourceFiles returns those that add stages or steps. Built-in recipes do not count.
 func (p *Play) sourceFiles() []string {
 	files := map[string]bool{}
-	for caller := range p.stageCallers() {
+	for caller := range program.OutlineOf(p.Context()).Callers {
 		file, _ := caller.Position()
 		files[file] = !caller.InHrun()
 	}
@@ -272,5 +298,26 @@ func (p *Play) fileUseOf(w Work) stepid.FileUse {
 	if w.branch == nil {
 		use.Task, _ = w.target(inventory.Host{})
 	}
+	if isLate(w) {
+		use.ReadAfter = func(stages int) (after, hasFile bool) { return p.readAfter(w, stages) }
+	}
 	return use
+}
+
+func (p *Play) readAfter(w Work, stages int) (after, hasFile bool) {
+	type order struct {
+		pkg    sourcePackage
+		stages int
+	}
+	if w.caller.InHrun() {
+		return false, false
+	}
+	file, line := w.caller.Position()
+	text := p.readSource(file)
+	if text.own() == nil { // it may have any file
+		return false, true
+	}
+	calls := program.PerJob(p.Context(), order{text.pkg, stages}, func() map[filetrace.Call]bool { return filetrace.ReadsAfter(text.files, stages) })
+	after, hasFile = calls[filetrace.Call{File: text.name, Line: line, After: w.branch != nil}]
+	return after, hasFile
 }

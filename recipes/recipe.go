@@ -155,6 +155,9 @@ func (p *Play) build(rs []Recipe) error {
 		if waits {
 			break
 		}
+		if sound && p.faults != nil {
+			p.hintAtLocalStage(from)
+		}
 	}
 	p.handlers, p.rollings = nil, nil // a recipe may have replaced handlers
 	for _, s := range p.Stages {

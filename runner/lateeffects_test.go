@@ -80,7 +80,8 @@ func TestLateWorkThatFillsAList(t *testing.T) {
 				r := &auditedRelease{artifact: newArtifact(t, nil), sameStage: sameStage, role: c.role}
 				r.write("dist/app", "old")
 				result, err := r.client.Apply(t.Context(), r)
-				if !c.fails {
+				renewed := name == "read in Build" && !sameStage
+				if !c.fails || renewed {
 					r.expectShipped(result, err)
 				} else if !strings.Contains(fmt.Sprint(err), untestable) {
 					t.Errorf("error: %v", err)

@@ -34,6 +34,7 @@ type Outline struct {
 	Caches func() []cachedfile.Cache // that the source of its steps shows
 
 	Timeline Timeline
+	Callers  map[Caller]bool // that have added a stage, or a Go role's task in YAML
 
 	MayReset    bool // another build may reset what a function of After has collected
 	LacksSource bool // of such a function, so the run cannot tell what to restore
@@ -56,6 +57,7 @@ func OutlineOf(ctx context.Context) *Outline {
 	return PerBuild(ctx, struct{}{}, func() *Outline {
 		return &Outline{
 			Timeline:         newTimeline(),
+			Callers:          map[Caller]bool{},
 			Steps:            func(int) []stepid.Step { return nil },
 			Hides:            func() bool { return false },
 			ListsFiles:       func() bool { return false },

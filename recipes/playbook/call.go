@@ -40,6 +40,7 @@ import (
 // unless its module only reads or runs a command. World.Outputs sets its result.
 func Call(h *recipes.Host, module, args string, values ...vars.Struct) recipes.Step {
 	_, file, line, _ := runtime.Caller(1)
+	noteCaller(h, program.CallSite())
 	task, err := newCall(h, interp.Invocation{Action: module, Place: value.Place{File: file, Line: line}}, args, values)
 	switch {
 	case err == nil:

@@ -242,6 +242,7 @@ func (r *goRole) Build(a interp.Arrival) (*interp.GoWork, error) {
 	work := &interp.GoWork{Assigned: b.assigned, Warnings: b.play.Warnings, Tags: b.tagsOf, Place: r.placeOf, YAML: b.yamlOf, Expand: b.expand}
 	work.HoldsFile = b.holdsFile
 	work.Caches = b.caches
+	work.ListsDirectories = b.listsDirectories
 	work.Secrets = secret.Convert(slices.Concat(b.play.KnownSecrets(), b.play.Concealed()), sh.Secret.Reveal)
 	faults = append(faults, b.needs(work), b.lower(work))
 	work.AssignedBefore = b.assignments.before(work.Steps)
@@ -328,10 +329,23 @@ func (b *building) holdsFile(s *program.Step) bool {
 	})
 }
 
+// noteCaller lets the run find the source of a role that has only tasks in YAML.
+func noteCaller(h *recipes.Host, caller program.Caller) {
+	if b := hosting(h); b != nil {
+		program.OutlineOf(b.play.Context()).Callers[caller] = true
+	}
+}
+
 func (b *building) caches() []cachedfile.Cache {
 	b.role.running.Lock()
 	defer b.role.running.Unlock()
 	return program.OutlineOf(b.play.Context()).Caches()
+}
+
+func (b *building) listsDirectories() bool {
+	b.role.running.Lock()
+	defer b.role.running.Unlock()
+	return program.OutlineOf(b.play.Context()).ListsDirectories()
 }
 
 func (b *building) tagsOf(s *program.Step) [][]string {

@@ -45,6 +45,7 @@ import (
 // needs a fact that the test has not given, or a part of a result that World.Outputs has not set.
 func Task(h *recipes.Host, yaml string, values ...vars.Struct) recipes.Step {
 	_, file, line, _ := runtime.Caller(1)
+	noteCaller(h, program.CallSite())
 	flow, err := newTask(h, source{file: file, line: line, text: yaml}, values)
 	if err != nil {
 		addError(h, err)

@@ -88,7 +88,9 @@ type GoWork struct {
 	// HoldsFile reports whether the source shows that a branch among Steps uses a local file which the role has read.
 	HoldsFile func(*program.Step) bool
 
-	Caches func() []cachedfile.Cache // see [program.Outline.Caches]
+	// See [program.Outline].
+	Caches           func() []cachedfile.Cache
+	ListsDirectories func() bool
 }
 
 // NotCompiledError says that a playbook uses a Go role that the program lacks.
@@ -294,7 +296,10 @@ func runGoRole(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 		if err == nil || err == errEndRole {
 			_ = assign(w) // which never fails
 		}
-		return err
+		if err != nil {
+			return err
+		}
+		return t.built.failIfMissed(w, c)
 	}
 	return nil, nil
 }

@@ -62,6 +62,7 @@ type builtRole struct {
 	own   *builtSteps
 
 	conceal func(string)
+	missed  error // see gorole_missed.go
 
 	keepsAnswers bool // of commands, since it counts with one; see [vars.Frozen.Rewind]
 
@@ -213,6 +214,7 @@ func followLocalFiles(w *walker, t *project.Task, sc *scope, o *outcome) {
 		}
 		before, couldBuild := b.suspect, b.buildErr == nil
 		b.compare(w)
+		b.noteMissed(s.Step)
 		if o.skipped {
 			continue
 		}
@@ -321,6 +323,7 @@ func checkLocalFiles(c *call) error {
 	}
 	if awaited := b.role.awaited; awaited != nil { // another host may have counted for all
 		awaited.of.built.noteRewrite(c.walker, awaited.Step, nil)
+		awaited.of.built.noteMissed(awaited.Step)
 	}
 	if b.outdates(c.walker, code) {
 		return b.refuse(c.walker, code, local)
@@ -386,7 +389,7 @@ func (b *builtSteps) refuse(w *walker, s *goStep, local bool) error {
 }
 
 func warnOfOldFile(w *walker, s *goStep) {
-	w.notice(warning.LocalFile.Labelf("%s: this step may use a local file as it was before the role changed it", shownLine(w, s)))
+	w.notice(warning.LocalFile.Labelf("%s: this step may use a local file as it was before the role changed it", s.of.built.sourceLine(s.Step)))
 }
 
 // warnOfCaches only warns, since a role may cache a file so that all hosts get its old content.
@@ -397,23 +400,11 @@ func (b *builtSteps) warnOfCaches(w *walker, s *goStep) {
 	caches := b.work.Caches()
 	w.run.cached.Refresh(caches, 0)
 	for _, cache := range caches {
-		line := shownLine(w, s)
+		line := b.sourceLine(s.Step)
 		if cache.Reaches(line) && w.run.cached.Judge(cache, stepid.Of(b.dataOf(b.work, s.Step)).Texts) != cachedfile.Current {
 			w.notice(warning.LocalFile.Labelf("%s may be out of date: %s", line, cache.Problem()))
 		}
 	}
-}
-
-func shownLine(w *walker, s *goStep) string {
-	if s.Kind != program.Stream {
-		return lineOfStep(s.Step)
-	}
-	y := s.of.work.YAML(s.Step) // its caller is in package playbook
-	if y == nil || len(y.Tasks) == 0 {
-		return lineOfStep(s.Step)
-	}
-	at := y.Tasks[0].Place
-	return fmt.Sprint(w.run.Loader.Shown(at.File), ":", at.Line)
 }
 
 // outdates reports whether a step is out of date. After a script, a typed task is if anything of its line

@@ -18,6 +18,7 @@ type Step struct {
 	Used        bool     // the recipe uses its result in a later stage
 	Opaque      bool     // a function makes its work during the run
 	Rescues     bool     // it is in Rescue or Rollback
+	CleansUp    bool     // it is in one of those, or in Always
 	Late        bool     // that function is the user's, so it may hold what the build has read
 
 	// Unmatched says that the recipe uses its result, but that it is not known to be a step that has run.
@@ -45,6 +46,10 @@ type Step struct {
 type FileUse struct {
 	Task     any // nil for a handler, or a function of Host.After
 	InSource FileTrace
+
+	// ReadAfter reports whether the source gives the step a file, and reads each only after it has added a number of
+	// stages. It is nil unless the step is late.
+	ReadAfter func(stages int) (after, hasFile bool)
 }
 
 // FileTrace reports whether the source gives a step a value that the build has read from a file. If the build

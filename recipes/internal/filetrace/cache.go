@@ -2,8 +2,6 @@ package filetrace
 
 import (
 	"go/ast"
-	"go/token"
-	"math"
 	"slices"
 	"strings"
 )
@@ -25,27 +23,11 @@ type Cache struct {
 	assignments assignments
 }
 
-// reach is what guarded code does to read its files.
-type reach struct {
-	reads   []located         // the calls of [IsRead]
-	helpers set               // the package's functions that lead to those
-	calls   map[ast.Node]bool // of the helpers
-}
-
-// located is an expression, with the nodes around it.
-type located struct {
-	expr   ast.Expr
-	around []ast.Node
-}
-
 // guarded is code that runs only once.
 type guarded struct {
-	from, to      token.Pos
-	function      name   // that it calls without a call expression, as in sync.OnceValue(load)
+	span
 	owner, tested string // see [Cache]
 }
-
-func (g guarded) contains(n ast.Node) bool { return g.from <= n.Pos() && n.Pos() < g.to }
 
 // Caches returns those of a directory. It takes the same sources as [Calls].
 func Caches(sources map[string][]byte) (all []Cache) {
@@ -60,7 +42,7 @@ func Caches(sources map[string][]byte) (all []Cache) {
 			if !once {
 				return
 			}
-			if r := t.reachOf(code); len(r.reads) > 0 {
+			if r := t.reachOf(code.span); len(r.reads) > 0 {
 				all = append(all, t.cacheOf(code, r))
 			}
 		})
@@ -85,7 +67,7 @@ func (t trace) guardedBy(n ast.Node, around []ast.Node) (code guarded, once bool
 		if !qualified || len(n.Args) != 1 {
 			return code, false
 		}
-		code = guarded{from: n.Pos(), to: n.End(), function: t.of(n.Args[0], around)}
+		code = guarded{span: span{n.Pos(), n.End(), t.of(n.Args[0], around)}}
 		if strings.HasPrefix(typeName(f), "sync.Once") {
 			return code, !t.inBuild(around)
 		}
@@ -106,7 +88,7 @@ func (t trace) guardedByTest(test *ast.IfStmt, around []ast.Node) (code guarded,
 	tested := t.testedBy(test, around)
 	for _, variable := range tested {
 		stores := t.storesInBuild(t.of(variable, around))
-		code = guarded{from: test.Body.Pos(), to: test.End(), tested: lastWord(variable)}
+		code = guarded{span: span{from: test.Body.Pos(), to: test.End()}, tested: lastWord(variable)}
 		if returns(test.Body) {
 			code.to = functionAround(around).End()
 		}
@@ -190,89 +172,13 @@ func (t trace) isMadeInBuild(typ string) (made bool) {
 	return made
 }
 
-func (t trace) reachOf(code guarded) reach {
-	r := reach{helpers: set{code.function: true}, calls: map[ast.Node]bool{}}
-	isHelper := func(n ast.Node) bool {
-		function, named := t.ofFunction[n]
-		return named && r.helpers[function]
-	}
-	for known := 0; known < len(r.helpers); {
-		known = len(r.helpers)
-		r.reads = nil
-		inspect(t.files, func(n ast.Node, around []ast.Node) {
-			call, ok := n.(*ast.CallExpr)
-			if !ok || !t.reads(call, around) || !code.contains(call) && !slices.ContainsFunc(around, isHelper) {
-				return
-			}
-			if t.isImported(call.Fun, around) {
-				r.reads = append(r.reads, located{call, slices.Clone(around)})
-				return
-			}
-			r.helpers[t.of(call.Fun, around)] = true
-			r.calls[call] = true
-		})
-	}
-	return r
-}
-
-// cacheOf traces the package again, with no reads but those of the cache.
 func (t trace) cacheOf(code guarded, r reach) Cache {
-	cached := newTrace(t.source, Named)
-	cached.only = func(call *ast.CallExpr, around []ast.Node) bool {
+	cached := t.limitedTo(func(call *ast.CallExpr, around []ast.Node) bool {
 		inFunction := slices.ContainsFunc(t.functions[code.function], func(f ast.Node) bool { return slices.Contains(around, f) })
 		return call.Pos() == code.from || (code.contains(call) || inFunction) && t.reads(call, around)
-	}
-	cached.grow()
+	})
 	return Cache{
 		At: t.callAt(code.from, false), Calls: cached.calls(), Owner: code.owner, Tested: code.tested,
 		StagesBefore: cached.stagesBeforeUse(), reach: r, assignments: t.assignments(),
 	}
-}
-
-// stagesBeforeUse returns the lowest count among the recipes that use the cache, or 0 if there is none.
-func (t trace) stagesBeforeUse() int {
-	lowest := math.MaxInt
-	stageEnds := map[ast.Node][]token.Pos{}
-	isRecipe := func(n ast.Node) bool {
-		function, named := t.ofFunction[n]
-		return takes(n, "Play") && (!named || function.word == ".Build" || !t.called[function])
-	}
-	inspect(t.files, func(n ast.Node, around []ast.Node) {
-		i := slices.IndexFunc(around, isRecipe)
-		if i < 0 {
-			return
-		}
-		if t.holders[t.of(n, around)] || t.reads(n, around) {
-			ended := slices.DeleteFunc(slices.Clone(stageEnds[around[i]]), func(end token.Pos) bool { return end > n.Pos() })
-			lowest = min(lowest, len(ended))
-		}
-		if t.addsStage(n, around) {
-			stageEnds[around[i]] = append(stageEnds[around[i]], n.End())
-		}
-	})
-	if lowest == math.MaxInt {
-		return 0
-	}
-	return lowest
-}
-
-// addsStage reports whether a node is a call such as p.On, or that of a function which has one.
-func (t trace) addsStage(n ast.Node, around []ast.Node) (adds bool) {
-	call, ok := n.(*ast.CallExpr)
-	if !ok {
-		return false
-	}
-	if f, ok := call.Fun.(*ast.SelectorExpr); ok && lastWord(t.types[t.of(f.X, around)]) == "Play" {
-		return f.Sel.Name == "On" || strings.HasPrefix(f.Sel.Name, "Stage")
-	}
-	for _, callee := range t.functions[t.of(call.Fun, around)] {
-		if slices.Contains(around, callee) || !takes(callee, "Play") {
-			continue
-		}
-		ast.PreorderStack(callee, slices.Clip(around), func(n ast.Node, around []ast.Node) bool {
-			adds = adds || t.addsStage(n, around)
-			return !adds
-		})
-	}
-	return adds
 }

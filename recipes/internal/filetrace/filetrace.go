@@ -108,12 +108,13 @@ type trace struct {
 	source
 	names
 	counted  Reads
-	known    set // variables whose methods are known; see [trace.isKnown]
-	holders  set // that have such a value; for a function, it uses one from outside
-	filled   set // holders that a caller may share; see [trace.fill]
-	partial  set // structs with a field that is a holder
-	readers  set // functions that read a file when they are called
-	building set // functions that a build calls
+	uploads  bool // file.Local counts too
+	known    set  // variables whose methods are known; see [trace.isKnown]
+	holders  set  // that have such a value; for a function, it uses one from outside
+	filled   set  // holders that a caller may share; see [trace.fill]
+	partial  set  // structs with a field that is a holder
+	readers  set  // functions that read a file when they are called
+	building set  // functions that a build calls
 
 	assignments func() assignments
 
@@ -245,6 +246,8 @@ func (t trace) reads(n ast.Node, around []ast.Node) bool {
 	switch {
 	case t.only != nil:
 		return t.only(call, around) || !t.isImported(call.Fun, around) && t.readers[t.of(call.Fun, around)]
+	case t.uploads && typeName(call.Fun) == "file.Local":
+		return true
 	case qualified && t.isEmbedded(f.X):
 		return false
 	case t.counted == Possible && t.isUnknown(call, around):

@@ -69,8 +69,8 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 			c.checkBothReads(ctx, paused)
 		}
 		c.early.forget()
-	}
-	if outdated && err == nil {
+		outdated = paused != nil && c.renewsLateWork()
+	} else if outdated && err == nil {
 		kept := c.keepEarlyReads(ctx, paused)
 		outdated = !kept
 	}

@@ -1,0 +1,73 @@
+package interp
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/localuse"
+)
+
+// A Go role may make some files and then loop over them. If there were none before, it has no step that could be
+// out of date, so the role fails at its end.
+
+// noteMissed follows the comparison after a step that has changed the control node.
+func (b *builtSteps) noteMissed(changer *program.Step) {
+	if b.branch != nil || b.latest.size() <= b.size() || !b.work.ListsDirectories() {
+		return
+	}
+	known := map[string]bool{}
+	for s := range program.Walk(b.steps...) {
+		known[b.sourceLine(s)] = true
+	}
+	follows := false
+	for s := range program.Walk(b.latest.work.Steps...) {
+		line := b.latest.sourceLine(s)
+		if follows && !known[line] && b.latest.sendsFile(s) {
+			b.role.missed = fmt.Errorf("the step at %s has not run, since the role has listed its local files before it made them; "+
+				"make them before the role, or list them in Host.After", line)
+			return
+		}
+		follows = follows || line == b.sourceLine(changer)
+	}
+}
+
+func (l stepList) sendsFile(s *program.Step) bool {
+	if t := l.writtenTask(s); t != nil {
+		return slices.Contains([]string{"copy", "script", "synchronize", "template", "unarchive"}, t.Module)
+	}
+	return localuse.WritesWholeFiles(s.Task)
+}
+
+// writtenTask returns nil unless the step is in YAML.
+func (l stepList) writtenTask(s *program.Step) *project.Task {
+	if s.Kind != program.Stream {
+		return nil
+	}
+	y := l.work.YAML(s)
+	if y == nil || len(y.Tasks) == 0 {
+		return nil
+	}
+	return y.Tasks[0]
+}
+
+// sourceLine is like [lineOfStep], but also for a step in YAML, whose caller is in package playbook.
+func (l stepList) sourceLine(s *program.Step) string {
+	t := l.writtenTask(s)
+	if t == nil {
+		return lineOfStep(s)
+	}
+	dir, file := filepath.Split(t.Place.File)
+	return fmt.Sprint(filepath.Join(filepath.Base(dir), file), ":", t.Place.Line)
+}
+
+// failIfMissed follows the steps of the call's role. B may be nil.
+func (b *builtSteps) failIfMissed(w *walker, c *call) error {
+	if b == nil || w.ahead != nil || b.role.missed == nil {
+		return nil
+	}
+	o := w.performAndCompare(c.task, c.outer, c.scope, b.role.missed)
+	return w.conclude(c.task, c.scope, o)
+}

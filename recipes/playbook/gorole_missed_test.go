@@ -1,0 +1,60 @@
+package playbook_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/playbook"
+	"github.com/hrun-dev/hrun/tasks/file"
+)
+
+func TestGoRoleThatLoopsOverItsFirstFiles(t *testing.T) {
+	for _, kind := range []string{"typed", "YAML"} {
+		t.Run(kind, func(t *testing.T) {
+			l := newShipperLab(t, func(s shipper) {
+				playbook.Task(s.Host, s.shell("echo new >app.conf"))
+				for _, path := range recipes.Must(filepath.Glob(s.dir + "/*.conf")) {
+					if kind == "typed" {
+						s.Do(file.Upload{Path: s.dir + "/a/app", Source: recipes.Must(file.Local(path))})
+					} else {
+						playbook.Task(s.Host, "copy: {src: "+path+", dest: "+s.dir+"/a/app}")
+					}
+				}
+			}, "a")
+			_, err := l.client().Apply(l.Context(), l.play("\nroles: [app]"))
+			if !strings.Contains(fmt.Sprint(err), "has not run, since the role has listed") {
+				t.Errorf("error: %v", err)
+			}
+			l.ships("\nroles: [app]", "new", false)
+		})
+	}
+}
+
+func TestGoRoleThatMakesFilesForItsNextRun(t *testing.T) {
+	newShipperLab(t, func(s shipper) {
+		for _, path := range recipes.Must(filepath.Glob(s.dir + "/*.conf")) {
+			s.Do(s.ship(path))
+		}
+		s.Do(s.run("touch next.conf"))
+	}, "a").ships("\nroles: [app]", "", true)
+}
+
+func TestGoRoleWhoseFileAnEarlierTaskMakes(t *testing.T) {
+	for _, keyword := range []string{"run_once: true", "delegate_to: localhost"} {
+		t.Run(keyword, func(t *testing.T) {
+			l := newShipperLab(t, func(s shipper) {
+				s.Do(s.ship(string(recipes.Must(os.ReadFile(s.dir + "/made")))))
+			}, "a")
+			play := "\npre_tasks: [{shell: echo new >" + l.dir + "/made, " + keyword + "}]\nroles: [app]"
+			_, err := l.client().Check(l.Context(), l.play(play))
+			if err != nil {
+				t.Errorf("check: %v", err)
+			}
+			l.ships(play, "new", false)
+		})
+	}
+}

@@ -1,0 +1,120 @@
+package runner_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/file"
+)
+
+// addBuildStage is in this file, since the trace of a test's source does not see other test files.
+func addBuildStage(a *artifact, p *recipes.Play) {
+	p.Stage("build", []inventory.Host{recipes.ControlNode(p.Inventory)}, recipes.RoleFunc(func(h *recipes.Host) error {
+		h.Do(a.compile(""))
+		return nil
+	}))
+}
+
+func TestLateWorkGetsAFileThatIsReadAfterItsStage(t *testing.T) {
+	due := command.Read{Name: "state", Script: "printf due"}
+	var updated struct {
+		sync.Mutex
+		hosts []string
+	}
+	for name, stages := range map[string]func(*artifact, *recipes.Play) error{
+		"upload for one output": func(a *artifact, p *recipes.Play) error {
+			addBuildStage(a, p)
+			source := recipes.Must(file.Local(a.dir + "/dist/app"))
+			return a.onWeb(p, func(h *recipes.Host) {
+				h.After(h.Task(due), func(h *recipes.Host, r recipes.Result) error {
+					if r.Stdout == "due" {
+						h.Do(file.Upload{Path: a.dir + "/out/app", Source: source})
+					}
+					return nil
+				})
+			})
+		},
+		"unless installed": func(a *artifact, p *recipes.Play) error {
+			addBuildStage(a, p)
+			want := string(recipes.Must(os.ReadFile(a.dir + "/dist/app")))
+			return a.onWeb(p, func(h *recipes.Host) {
+				h.After(h.Task(a.run("cat out/app || true")), func(h *recipes.Host, r recipes.Result) error {
+					if strings.TrimSpace(r.Stdout) != strings.TrimSpace(want) {
+						h.Do(a.upload(h))
+					}
+					return nil
+				})
+			})
+		},
+		"deferred": func(a *artifact, p *recipes.Play) error {
+			addBuildStage(a, p)
+			text := string(recipes.Must(os.ReadFile(a.dir + "/dist/app")))
+			return a.onWeb(p, func(h *recipes.Host) {
+				h.Do(recipes.Deferred{Name: "app", From: []inventory.Host{h.Host}, Source: "true", Make: func([]recipes.Answer) (recipes.Resolved, error) {
+					return recipes.Resolved{Task: file.Content{Path: a.dir + "/out/app", Body: text}}, nil
+				}})
+			})
+		},
+		"with a side effect": func(a *artifact, p *recipes.Play) error {
+			addBuildStage(a, p)
+			text := string(recipes.Must(os.ReadFile(a.dir + "/dist/app")))
+			return a.onWeb(p, func(h *recipes.Host) {
+				h.After(h.Task(due), func(h *recipes.Host, _ recipes.Result) error {
+					updated.Lock()
+					defer updated.Unlock()
+					updated.hosts = append(updated.hosts, h.Name)
+					h.Do(file.Content{Path: a.dir + "/out/app", Body: text})
+					return nil
+				})
+			})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			a := newArtifact(t, stages)
+			for _, a.version = range []string{"one", "two", "two"} {
+				a.expectShipped(a.client.Apply(t.Context(), a))
+			}
+		})
+	}
+}
+
+func TestLateWorkKeepsAFileThatIsReadBeforeItsStage(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		previous := string(recipes.Must(os.ReadFile(a.dir + "/dist/app")))
+		addBuildStage(a, p)
+		return a.onWeb(p, func(h *recipes.Host) {
+			h.After(h.Task(command.Read{Name: "state", Script: "printf broken"}), func(h *recipes.Host, r recipes.Result) error {
+				if r.Stdout == "broken" {
+					h.Do(file.Content{Path: a.dir + "/out/app", Body: previous})
+				}
+				return nil
+			})
+		})
+	})
+	a.write("dist/app", "old")
+	a.expectStale(a.client.Apply(t.Context(), a))
+	a.expectFile("out/app", "old")
+}
+
+func TestErrorBeforeTheBuildStageNamesIt(t *testing.T) {
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		addBuildStage(a, p)
+		return json.Unmarshal(recipes.Must(os.ReadFile(a.dir+"/dist/app")), new(string))
+	})
+	_, err := runner.New(clientHosts(t, "control", "web"), runner.Options{Limit: "web"}).Apply(t.Context(), a)
+	if !strings.Contains(fmt.Sprint(err), "add control to the limit") {
+		t.Errorf("error: %v", err)
+	}
+	a.write("dist/app", "")
+	_ = a.expectError("a file that stage build makes, remove a damaged one")
+}
