@@ -19,8 +19,11 @@ type builtRecipe struct {
 
 // noteRecipe precedes its Build.
 func (p *Play) noteRecipe(r Recipe) {
-	type presetOf struct{ reflect.Type }
-	preset := program.PerJob(p.Context(), presetOf{reflect.TypeOf(r)}, func() map[string]bool {
+	type presetOf struct {
+		typ   reflect.Type
+		index int
+	}
+	preset := program.PerJob(p.Context(), presetOf{reflect.TypeOf(r), len(p.built)}, func() map[string]bool {
 		isSet := map[string]bool{}
 		for field, value := range structOf(r).Fields() {
 			isSet[field.Name] = field.IsExported() && value.Kind() != reflect.Struct && !value.IsZero()

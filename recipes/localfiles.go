@@ -75,7 +75,7 @@ func (p *Play) hintAtLocalStage(from int) {
 	build := program.BuildOf(p.Context())
 	hasRun := p.known[program.PastHost][program.LocalChangesFact] != ""
 	i := slices.IndexFunc(p.Stages[from:], (*Stage).worksOnControlNode)
-	if i < 0 || hasRun || !build.AwaitsLocalFiles || errors.Is(p.faults, inventory.ErrRequired) {
+	if i < 0 || hasRun || !build.AwaitsLocalFiles || isAboutInventory(p.faults) {
 		return
 	}
 	s, missing := p.Stages[from+i], missingFile(p.faults) != ""
@@ -85,6 +85,10 @@ func (p *Play) hintAtLocalStage(from int) {
 	case !missing && p.sourceHas(fileAccess()):
 		p.addHint("if this is about a file that stage " + s.Name + " makes, remove a damaged one, or call Play.Result for its task before you read it")
 	}
+}
+
+func isAboutInventory(err error) bool {
+	return errors.Is(err, inventory.ErrRequired) || errors.As(err, new(*inventory.NoMatchError)) || errors.As(err, new(*inventory.ParameterError))
 }
 
 func (s *Stage) worksOnControlNode() bool {
@@ -298,26 +302,6 @@ func (p *Play) fileUseOf(w Work) stepid.FileUse {
 	if w.branch == nil {
 		use.Task, _ = w.target(inventory.Host{})
 	}
-	if isLate(w) {
-		use.ReadAfter = func(stages int) (after, hasFile bool) { return p.readAfter(w, stages) }
-	}
+	use.Wants = func(stages int) stepid.Version { return p.versionFor(w, stages) }
 	return use
-}
-
-func (p *Play) readAfter(w Work, stages int) (after, hasFile bool) {
-	type order struct {
-		pkg    sourcePackage
-		stages int
-	}
-	if w.caller.InHrun() {
-		return false, false
-	}
-	file, line := w.caller.Position()
-	text := p.readSource(file)
-	if text.own() == nil { // it may have any file
-		return false, true
-	}
-	calls := program.PerJob(p.Context(), order{text.pkg, stages}, func() map[filetrace.Call]bool { return filetrace.ReadsAfter(text.files, stages) })
-	after, hasFile = calls[filetrace.Call{File: text.name, Line: line, After: w.branch != nil}]
-	return after, hasFile
 }

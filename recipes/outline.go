@@ -84,7 +84,6 @@ func (h *Host) outline(stageTags []string) (steps []stepid.Step, named []*option
 		s.Opaque = s.Made != nil || w.branch != nil
 		s.Late = isLate(w)
 		s.Rescues = w.section.rescues()
-		s.CleansUp = w.section.cleansUp()
 		s.FileUse = h.play.fileUseOf(w)
 		if o := w.options; o != nil {
 			s.Name = o.name

@@ -80,8 +80,7 @@ func TestLateWorkThatFillsAList(t *testing.T) {
 				r := &auditedRelease{artifact: newArtifact(t, nil), sameStage: sameStage, role: c.role}
 				r.write("dist/app", "old")
 				result, err := r.client.Apply(t.Context(), r)
-				renewed := name == "read in Build" && !sameStage
-				if !c.fails || renewed {
+				if !c.fails {
 					r.expectShipped(result, err)
 				} else if !strings.Contains(fmt.Sprint(err), untestable) {
 					t.Errorf("error: %v", err)

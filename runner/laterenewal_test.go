@@ -13,12 +13,26 @@ import (
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// addBuildStage is in this file, since the trace of a test's source does not see other test files.
+// afterBuild adds its own stages, since the early reads in other test files would count.
+type afterBuild struct {
+	*artifact
+	role func(*artifact, *recipes.Host)
+}
+
+func (r afterBuild) Build(p *recipes.Play) error {
+	addBuildStage(r.artifact, p)
+	return p.On("web", recipes.RoleFunc(func(h *recipes.Host) error {
+		r.role(r.artifact, h)
+		return nil
+	}))
+}
+
 func addBuildStage(a *artifact, p *recipes.Play) {
 	p.Stage("build", []inventory.Host{recipes.ControlNode(p.Inventory)}, recipes.RoleFunc(func(h *recipes.Host) error {
-		h.Do(a.compile(""))
+		h.Do(command.Run{Name: "build", Script: "mkdir -p dist; " + sh.Cmd("echo", a.version) + " >dist/app", Directory: a.dir})
 		return nil
 	}))
 }
@@ -29,81 +43,50 @@ func TestLateWorkGetsAFileThatIsReadAfterItsStage(t *testing.T) {
 		sync.Mutex
 		hosts []string
 	}
-	for name, stages := range map[string]func(*artifact, *recipes.Play) error{
-		"upload for one output": func(a *artifact, p *recipes.Play) error {
-			addBuildStage(a, p)
+	for name, role := range map[string]func(*artifact, *recipes.Host){
+		"upload for one output": func(a *artifact, h *recipes.Host) {
 			source := recipes.Must(file.Local(a.dir + "/dist/app"))
-			return a.onWeb(p, func(h *recipes.Host) {
-				h.After(h.Task(due), func(h *recipes.Host, r recipes.Result) error {
-					if r.Stdout == "due" {
-						h.Do(file.Upload{Path: a.dir + "/out/app", Source: source})
-					}
-					return nil
-				})
+			h.After(h.Task(due), func(h *recipes.Host, r recipes.Result) error {
+				if r.Stdout == "due" {
+					h.Do(file.Upload{Path: a.dir + "/out/app", Source: source})
+				}
+				return nil
 			})
 		},
-		"unless installed": func(a *artifact, p *recipes.Play) error {
-			addBuildStage(a, p)
+		"unless installed": func(a *artifact, h *recipes.Host) {
 			want := string(recipes.Must(os.ReadFile(a.dir + "/dist/app")))
-			return a.onWeb(p, func(h *recipes.Host) {
-				h.After(h.Task(a.run("cat out/app || true")), func(h *recipes.Host, r recipes.Result) error {
-					if strings.TrimSpace(r.Stdout) != strings.TrimSpace(want) {
-						h.Do(a.upload(h))
-					}
-					return nil
-				})
+			h.After(h.Task(a.run("cat out/app || true")), func(h *recipes.Host, r recipes.Result) error {
+				if strings.TrimSpace(r.Stdout) != strings.TrimSpace(want) {
+					h.Do(a.upload(h))
+				}
+				return nil
 			})
 		},
-		"deferred": func(a *artifact, p *recipes.Play) error {
-			addBuildStage(a, p)
+		"deferred": func(a *artifact, h *recipes.Host) {
 			text := string(recipes.Must(os.ReadFile(a.dir + "/dist/app")))
-			return a.onWeb(p, func(h *recipes.Host) {
-				h.Do(recipes.Deferred{Name: "app", From: []inventory.Host{h.Host}, Source: "true", Make: func([]recipes.Answer) (recipes.Resolved, error) {
-					return recipes.Resolved{Task: file.Content{Path: a.dir + "/out/app", Body: text}}, nil
-				}})
-			})
+			h.Do(recipes.Deferred{Name: "app", From: []inventory.Host{h.Host}, Source: "true", Make: func([]recipes.Answer) (recipes.Resolved, error) {
+				return recipes.Resolved{Task: file.Content{Path: a.dir + "/out/app", Body: text}}, nil
+			}})
 		},
-		"with a side effect": func(a *artifact, p *recipes.Play) error {
-			addBuildStage(a, p)
+		"with a side effect": func(a *artifact, h *recipes.Host) {
 			text := string(recipes.Must(os.ReadFile(a.dir + "/dist/app")))
-			return a.onWeb(p, func(h *recipes.Host) {
-				h.After(h.Task(due), func(h *recipes.Host, _ recipes.Result) error {
-					updated.Lock()
-					defer updated.Unlock()
-					updated.hosts = append(updated.hosts, h.Name)
-					h.Do(file.Content{Path: a.dir + "/out/app", Body: text})
-					return nil
-				})
+			h.After(h.Task(due), func(h *recipes.Host, _ recipes.Result) error {
+				updated.Lock()
+				defer updated.Unlock()
+				updated.hosts = append(updated.hosts, h.Name)
+				h.Do(file.Content{Path: a.dir + "/out/app", Body: text})
+				return nil
 			})
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			a := newArtifact(t, stages)
+			a := newArtifact(t, nil)
 			for _, a.version = range []string{"one", "two", "two"} {
-				a.expectShipped(a.client.Apply(t.Context(), a))
+				a.expectShipped(a.client.Apply(t.Context(), afterBuild{a, role}))
 			}
 		})
 	}
-}
-
-func TestLateWorkKeepsAFileThatIsReadBeforeItsStage(t *testing.T) {
-	t.Parallel()
-	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
-		previous := string(recipes.Must(os.ReadFile(a.dir + "/dist/app")))
-		addBuildStage(a, p)
-		return a.onWeb(p, func(h *recipes.Host) {
-			h.After(h.Task(command.Read{Name: "state", Script: "printf broken"}), func(h *recipes.Host, r recipes.Result) error {
-				if r.Stdout == "broken" {
-					h.Do(file.Content{Path: a.dir + "/out/app", Body: previous})
-				}
-				return nil
-			})
-		})
-	})
-	a.write("dist/app", "old")
-	a.expectStale(a.client.Apply(t.Context(), a))
-	a.expectFile("out/app", "old")
 }
 
 func TestErrorBeforeTheBuildStageNamesIt(t *testing.T) {

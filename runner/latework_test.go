@@ -280,3 +280,22 @@ func shipIfDifferentWithoutSource(h *recipes.Host, app file.Content) {
 		return nil
 	})
 }
+
+func TestLateWorkKeepsAFileThatIsReadBeforeItsStage(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		previous := string(recipes.Must(os.ReadFile(a.dir + "/dist/app")))
+		a.locally(p, "build", a.compile(""))
+		return a.onWeb(p, func(h *recipes.Host) {
+			h.After(h.Task(command.Read{Name: "state", Script: "printf broken"}), func(h *recipes.Host, r recipes.Result) error {
+				if r.Stdout == "broken" {
+					h.Do(file.Content{Path: a.dir + "/out/app", Body: previous})
+				}
+				return nil
+			})
+		})
+	})
+	a.write("dist/app", "old")
+	a.expectStale(a.client.Apply(t.Context(), a))
+	a.expectFile("out/app", "old")
+}

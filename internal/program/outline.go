@@ -31,6 +31,8 @@ type Outline struct {
 
 	ListsDirectories func() bool // is like ListsFiles, but only for a directory
 
+	ListedAfter func(earlier, line string) bool // reports whether a line uses a directory that is listed after an earlier line
+
 	Caches func() []cachedfile.Cache // that the source of its steps shows
 
 	Timeline Timeline
@@ -58,6 +60,7 @@ func OutlineOf(ctx context.Context) *Outline {
 		return &Outline{
 			Timeline:         newTimeline(),
 			Callers:          map[Caller]bool{},
+			ListedAfter:      func(_, _ string) bool { return false },
 			Steps:            func(int) []stepid.Step { return nil },
 			Hides:            func() bool { return false },
 			ListsFiles:       func() bool { return false },

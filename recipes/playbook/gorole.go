@@ -242,7 +242,7 @@ func (r *goRole) Build(a interp.Arrival) (*interp.GoWork, error) {
 	work := &interp.GoWork{Assigned: b.assigned, Warnings: b.play.Warnings, Tags: b.tagsOf, Place: r.placeOf, YAML: b.yamlOf, Expand: b.expand}
 	work.HoldsFile = b.holdsFile
 	work.Caches = b.caches
-	work.ListsDirectories = b.listsDirectories
+	work.ListedAfter = b.listedAfter
 	work.Secrets = secret.Convert(slices.Concat(b.play.KnownSecrets(), b.play.Concealed()), sh.Secret.Reveal)
 	faults = append(faults, b.needs(work), b.lower(work))
 	work.AssignedBefore = b.assignments.before(work.Steps)
@@ -342,10 +342,10 @@ func (b *building) caches() []cachedfile.Cache {
 	return program.OutlineOf(b.play.Context()).Caches()
 }
 
-func (b *building) listsDirectories() bool {
+func (b *building) listedAfter(earlier, line string) bool {
 	b.role.running.Lock()
 	defer b.role.running.Unlock()
-	return program.OutlineOf(b.play.Context()).ListsDirectories()
+	return program.OutlineOf(b.play.Context()).ListedAfter(earlier, line)
 }
 
 func (b *building) tagsOf(s *program.Step) [][]string {

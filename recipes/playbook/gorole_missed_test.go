@@ -43,6 +43,19 @@ func TestGoRoleThatMakesFilesForItsNextRun(t *testing.T) {
 	}, "a").ships("\nroles: [app]", "", true)
 }
 
+func TestGoRoleThatWouldNotSendItsFirstFiles(t *testing.T) {
+	for _, keyword := range []string{"when: false", "tags: never"} {
+		t.Run(keyword, func(t *testing.T) {
+			newShipperLab(t, func(s shipper) {
+				s.Do(s.run("touch app.conf"))
+				for _, path := range recipes.Must(filepath.Glob(s.dir + "/*.conf")) {
+					playbook.Task(s.Host, "copy: {src: "+path+", dest: "+s.dir+"/a/app}\n"+keyword)
+				}
+			}, "a").ships("\nroles: [app]", "", true)
+		})
+	}
+}
+
 func TestGoRoleWhoseFileAnEarlierTaskMakes(t *testing.T) {
 	for _, keyword := range []string{"run_once: true", "delegate_to: localhost"} {
 		t.Run(keyword, func(t *testing.T) {

@@ -89,8 +89,8 @@ type GoWork struct {
 	HoldsFile func(*program.Step) bool
 
 	// See [program.Outline].
-	Caches           func() []cachedfile.Cache
-	ListsDirectories func() bool
+	Caches      func() []cachedfile.Cache
+	ListedAfter func(earlier, line string) bool
 }
 
 // NotCompiledError says that a playbook uses a Go role that the program lacks.

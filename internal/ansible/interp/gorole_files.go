@@ -62,7 +62,7 @@ type builtRole struct {
 	own   *builtSteps
 
 	conceal func(string)
-	missed  error // see gorole_missed.go
+	missed  stepList // see gorole_missed.go
 
 	keepsAnswers bool // of commands, since it counts with one; see [vars.Frozen.Rewind]
 

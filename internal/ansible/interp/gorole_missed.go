@@ -15,30 +15,38 @@ import (
 
 // noteMissed follows the comparison after a step that has changed the control node.
 func (b *builtSteps) noteMissed(changer *program.Step) {
-	if b.branch != nil || b.latest.size() <= b.size() || !b.work.ListsDirectories() {
+	if b.branch != nil || b.latest.size() <= b.size() {
 		return
 	}
 	known := map[string]bool{}
 	for s := range program.Walk(b.steps...) {
 		known[b.sourceLine(s)] = true
 	}
-	follows := false
-	for s := range program.Walk(b.latest.work.Steps...) {
+	missed := slices.DeleteFunc(withoutRescues(b.latest.work.Steps), func(s *program.Step) bool {
 		line := b.latest.sourceLine(s)
-		if follows && !known[line] && b.latest.sendsFile(s) {
-			b.role.missed = fmt.Errorf("the step at %s has not run, since the role has listed its local files before it made them; "+
-				"make them before the role, or list them in Host.After", line)
-			return
-		}
-		follows = follows || line == b.sourceLine(changer)
+		return known[line] || !b.latest.alwaysSendsFile(s) || !b.work.ListedAfter(b.sourceLine(changer), line)
+	})
+	if len(missed) > 0 {
+		b.role.missed = stepList{b.latest.work, missed}
 	}
 }
 
-func (l stepList) sendsFile(s *program.Step) bool {
-	if t := l.writtenTask(s); t != nil {
-		return slices.Contains([]string{"copy", "script", "synchronize", "template", "unarchive"}, t.Module)
+// withoutRescues returns the steps that run if none fails, including those in blocks.
+func withoutRescues(steps []*program.Step) (all []*program.Step) {
+	for _, s := range steps {
+		all = append(all, s)
+		if s.Kind == program.Try {
+			all = slices.Concat(all, withoutRescues(s.Block.Body), withoutRescues(s.Block.Always))
+		}
 	}
-	return localuse.WritesWholeFiles(s.Task)
+	return all
+}
+
+func (l stepList) alwaysSendsFile(s *program.Step) bool {
+	if t := l.writtenTask(s); t != nil {
+		return len(t.When) == 0 && slices.Contains([]string{"copy", "script", "synchronize", "template", "unarchive"}, t.Module)
+	}
+	return s.If == nil && localuse.WritesWholeFiles(s.Task)
 }
 
 // writtenTask returns nil unless the step is in YAML.
@@ -65,9 +73,18 @@ func (l stepList) sourceLine(s *program.Step) string {
 
 // failIfMissed follows the steps of the call's role. B may be nil.
 func (b *builtSteps) failIfMissed(w *walker, c *call) error {
-	if b == nil || w.ahead != nil || b.role.missed == nil {
+	if b == nil || w.ahead != nil {
 		return nil
 	}
-	o := w.performAndCompare(c.task, c.outer, c.scope, b.role.missed)
+	missed := b.role.missed
+	i := slices.IndexFunc(missed.steps, func(s *program.Step) bool {
+		return w.selectsAny(w.translator(missed.work, c.scope).tasks([]*program.Step{s}, nil), c.scope)
+	})
+	if i < 0 {
+		return nil
+	}
+	err := fmt.Errorf("the step at %s has not run, since the role has listed its local files before it made them; "+
+		"make them before the role, or list them in Host.After", missed.sourceLine(missed.steps[i]))
+	o := w.performAndCompare(c.task, c.outer, c.scope, err)
 	return w.conclude(c.task, c.scope, o)
 }

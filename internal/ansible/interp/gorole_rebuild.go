@@ -190,9 +190,9 @@ func (b *builtSteps) compare(w *walker) {
 	switch {
 	case b.branch != nil || len(b.steps) == 0:
 	case list.work == nil:
-		w.notice(warning.LocalFile.Labelf("%s: the role keeps its local files as it has read them, since another build needs a new fact or lookup", b.steps[0].Caller.Short()))
+		w.notice(warning.LocalFile.Labelf("%s: the role keeps its local files as it has read them, since another build needs a new fact or lookup", b.sourceLine(b.steps[0])))
 	case list.size() != b.size():
-		w.notice(warning.LocalFile.Labelf("%s: the role has chosen its tasks by a local file that has changed since; that choice stands for this run", b.steps[0].Caller.Short()))
+		w.notice(warning.LocalFile.Labelf("%s: the role has chosen its tasks by a local file that has changed since; that choice stands for this run", b.sourceLine(b.steps[0])))
 	}
 }
 

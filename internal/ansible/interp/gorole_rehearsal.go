@@ -44,9 +44,7 @@ type Rehearsal struct {
 	state  vars.State // has what earlier tasks may set as unknown
 	doubts bool       // an earlier task may set any variable
 
-	// An earlier task may change the files that a role reads:
-	delegates   bool // it has a delegate or a connection of its own, or copies from a host
-	onLocalHost bool
+	makesFiles bool // an earlier task may make one on the control node
 
 	faults []*rehearsed
 }
@@ -84,15 +82,9 @@ func (h *Rehearsal) Play(p *Play, hosts []string) {
 			h.role(p, sc, hosts)
 		}
 		if t.Block == nil && !sc.handler && t.Module != project.GoHandlers {
-			h.delegates = h.delegates || sc.keywords.DelegateTo != nil || sc.keywords.Connection != nil || fetches(t)
-			h.onLocalHost = h.onLocalHost || hasLocalHost
+			h.makesFiles = h.makesFiles || hasLocalHost || sc.keywords.DelegateTo != nil || sc.keywords.Connection != nil || fetches(t)
 		}
 	})
-}
-
-// dependsOnFiles reports whether an earlier task may remove the cause of an error.
-func (h *Rehearsal) dependsOnFiles(err error) bool {
-	return h.delegates || h.onLocalHost && errors.Is(err, fs.ErrNotExist)
 }
 
 func (h *Rehearsal) markUnknown(names ...string) {
@@ -156,7 +148,7 @@ func (h *Rehearsal) role(p *Play, sc *scope, hosts []string) {
 		t.tasks(work.Steps, nil)
 		faults := leaves(errors.Join(err, t.err))
 		sure := !h.doubts && w.ahead.certain && len(work.Needs) == 0 && !slices.ContainsFunc(faults, isUnknown)
-		sure = sure && (errors.As(err, new(*inventory.ParameterError)) || !slices.ContainsFunc(leaves(err), h.dependsOnFiles))
+		sure = sure && (!h.makesFiles || !errors.Is(err, fs.ErrNotExist))
 		for _, fault := range faults {
 			if sure || errors.As(fault, new(*inventory.ParameterError)) && !isUnknown(fault) && !errors.As(fault, new(jinja.Undefined)) {
 				h.add(fullName(sc.role()), host, fault)
@@ -173,7 +165,7 @@ func (h *Rehearsal) role(p *Play, sc *scope, hosts []string) {
 		doubts = doubts || !sure
 	}
 	h.markUnknown(assigned...)
-	h.delegates = h.delegates || delegates
+	h.makesFiles = h.makesFiles || delegates
 	if doubts {
 		h.doubt()
 	}

@@ -36,6 +36,7 @@ func TestJudge(t *testing.T) {
 		"both":                  {"1\n", "2\n", "from 1 to 2", Unknown},
 		"within a number":       {"1\n", "2\n", "10", Unknown},
 		"old word":              {`{"v": "1.2.3"}`, `{"v": "1.2.4"}`, "app-1.2.3.tgz", Stale},
+		"common word":           {"name=app built=false", "name=app built=true", "app debug=false", Unknown},
 		"short word":            {"n=1 name=app", "n=2 name=app", "app 1", Unknown},
 		"lacks an added line":   {"alice\n", "alice\ncarol\n", "alice\n", Stale},
 		"has an added line":     {"alice\n", "alice\ncarol\n", "alice\ncarol\n", Current},

@@ -17,7 +17,7 @@ import (
 
 const (
 	maxText  = 1 << 20 // bytes that are kept of a file
-	minWord  = 5       // bytes; a step may have a shorter word by chance
+	minWord  = 5       // bytes
 	maxMarks = 100
 	shortSum = 7 // hex digits, as in the name of a release
 )
@@ -73,7 +73,7 @@ func (v version) marks(other version) (all []string) {
 		seen[word] = true
 	}
 	for word := range strings.FieldsFuncSeq(v.text, separates) {
-		if len(word) >= minWord && !seen[word] && len(all) < maxMarks && !contains(other.text, word) {
+		if isDistinctive(word) && !seen[word] && len(all) < maxMarks && !contains(other.text, word) {
 			all = append(all, word)
 		}
 		seen[word] = true
@@ -83,6 +83,11 @@ func (v version) marks(other version) (all []string) {
 
 func (v version) isAmong(texts []string) bool {
 	return v.text != "" && slices.ContainsFunc(texts, func(text string) bool { return strings.TrimSpace(text) == v.text })
+}
+
+// isDistinctive reports whether a step is unlikely to have a word by chance, as for a version or a key.
+func isDistinctive(word string) bool {
+	return len(word) >= minWord && strings.ContainsFunc(word, unicode.IsDigit)
 }
 
 // separates keeps a version number or an address in one word.

@@ -18,7 +18,6 @@ type Step struct {
 	Used        bool     // the recipe uses its result in a later stage
 	Opaque      bool     // a function makes its work during the run
 	Rescues     bool     // it is in Rescue or Rollback
-	CleansUp    bool     // it is in one of those, or in Always
 	Late        bool     // that function is the user's, so it may hold what the build has read
 
 	// Unmatched says that the recipe uses its result, but that it is not known to be a step that has run.
@@ -47,10 +46,18 @@ type FileUse struct {
 	Task     any // nil for a handler, or a function of Host.After
 	InSource FileTrace
 
-	// ReadAfter reports whether the source gives the step a file, and reads each only after it has added a number of
-	// stages. It is nil unless the step is late.
-	ReadAfter func(stages int) (after, hasFile bool)
+	// Wants says which content the source asks for after a number of stages. It is nil for a handler.
+	Wants func(stages int) Version
 }
+
+// Version is a state of the local files. If several steps differ, the highest counts.
+type Version int
+
+const (
+	AnyVersion Version = iota
+	NewVersion         // the step is late, and has a file that is read after those stages
+	MaybeOld           // the step or its package may depend on a read before them
+)
 
 // FileTrace reports whether the source gives a step a value that the build has read from a file. If the build
 // was seen to read data, a value from unknown code counts too. Its methods report false for nil.

@@ -36,6 +36,7 @@ func TestCaches(t *testing.T) {
 		{``, `if !a.loaded { a.loaded = true; a.text = read("conf") }; v := a.text`, "App"},
 		{`var seen map[string]string`, `v, ok := seen["k"]; if !ok { v = read("conf"); seen["k"] = v }`, ""},
 		{`var seen map[string]string; func get(k string) string { if s, ok := seen[k]; ok { return s }; seen[k] = read(k); return seen[k] }`, `v := get("conf")`, ""},
+		{`var seen map[string]string`, `for _, k := range []string{"conf"} { if seen[k] == "" { seen[k] = read(k) } }; v := seen`, ""},
 		{`var conf lazy;` + lazyType, `v := conf.get()`, ""},
 	} {
 		all := cachesIn(t, c.declarations, c.build)

@@ -77,7 +77,7 @@ func (t trace) calls() map[Call]bool {
 			return
 		}
 		args := call.Args
-		after := lastWord(call.Fun) == "After" && len(args) == 2
+		after := isAfter(call)
 		if after {
 			args = args[1:]
 		}
@@ -87,6 +87,8 @@ func (t trace) calls() map[Call]bool {
 	})
 	return calls
 }
+
+func isAfter(call *ast.CallExpr) bool { return lastWord(call.Fun) == "After" && len(call.Args) == 2 }
 
 var reader = lazyregexp.New(`(?i)^((read|load|render)(file|fs|dir|link|config)?|open|glob|entries|parsefiles)$`)
 
@@ -169,7 +171,7 @@ func (t trace) spread(n ast.Node, around []ast.Node) {
 		t.assign(t.of(n.Value, around), n.X, around)
 	case *ast.KeyValueExpr:
 		literal := around[len(around)-1].(*ast.CompositeLit)
-		if _, imported := literal.Type.(*ast.SelectorExpr); !imported {
+		if _, imported := literal.Type.(*ast.SelectorExpr); !imported && lastWord(n.Key) != "" {
 			t.assign(name{word: "." + lastWord(n.Key)}, n.Value, around)
 		}
 	case *ast.UnaryExpr: // as in json.Unmarshal(text, &settings)

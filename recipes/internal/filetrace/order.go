@@ -8,56 +8,98 @@ import (
 	"strings"
 )
 
-// This file finds the order of a recipe's reads and stages. If in doubt, it takes a read for the earlier one.
+// This file finds the order of a recipe's reads and stages.
 
-// ReadsAfter is like [Calls], but also counts file.Local. A call maps to true if its files are all read after the
-// recipe has added a number of stages, at least 1. It maps to false if it may have one from before that.
-func ReadsAfter(sources map[string][]byte, stages int) map[Call]bool {
-	late := map[Call]bool{}
-	for _, pkg := range parse(sources) {
-		named, possible := newTrace(pkg, Named), newTrace(pkg, Possible)
-		named.uploads, possible.uploads = true, true
-		named.grow()
-		possible.grow()
-		maps.Copy(late, named.calls())
-		for call := range possible.before(stages).calls() {
-			late[call] = false
-		}
-	}
-	return late
+// Order says which work of a package asks for the files that some stages have made.
+type Order struct {
+	Early map[string]bool // by file: its package may read something before it has added those
+
+	HasFile    map[Call]bool // like [Calls], but file.Local counts too
+	InReader   map[Call]bool // in a role or a helper that may read something
+	MayRestore map[Call]bool // with a function that adds a cleanup or delegates
 }
 
-// before returns a trace of the reads that may precede the end of a stage, which is counted from 1.
-func (t trace) before(stage int) trace {
-	recipes := t.stageEnds()
-	if len(recipes) == 0 {
-		return t
+// OrderAfter returns the order for a number of stages, at least 1. It takes the same sources as [Calls].
+func OrderAfter(sources map[string][]byte, stages int) Order {
+	o := Order{Early: map[string]bool{}, HasFile: map[Call]bool{}, InReader: map[Call]bool{}, MayRestore: map[Call]bool{}}
+	for _, pkg := range parse(sources) {
+		named, t := newTrace(pkg, Named), newTrace(pkg, Possible)
+		named.uploads, t.uploads = true, true
+		named.grow()
+		t.grow()
+		maps.Copy(o.HasFile, named.calls())
+		early := t.readsBefore(stages)
+		for _, file := range t.files {
+			o.Early[t.callAt(file.Pos(), false).File] = early
+		}
+		inspect(t.files, func(n ast.Node, around []ast.Node) {
+			call, ok := n.(*ast.CallExpr)
+			if !ok {
+				return
+			}
+			at := t.callAt(call.Lparen, isAfter(call))
+			o.InReader[at] = !slices.ContainsFunc(around, t.isRecipe) && t.readers[t.ofFunction[around[1]]]
+			if at.After && t.mayRestore(call.Args[1], around, set{}) {
+				o.MayRestore[at] = true
+			}
+		})
 	}
-	early, reached := map[ast.Node]bool{}, map[ast.Node]bool{}
-	for recipe, ends := range recipes {
+	return o
+}
+
+// readsBefore reports whether a read may precede the end of a stage. It ignores where the value goes, since the
+// trace can lose it.
+func (t trace) readsBefore(stage int) bool {
+	reached := map[ast.Node]bool{}
+	for recipe, ends := range t.stageEnds() {
 		code := span{from: recipe.Pos(), to: recipe.End()}
 		maps.Copy(reached, t.reachOf(code).calls)
 		if stage <= len(ends) {
 			code.to = ends[stage-1]
 		}
-		maps.Copy(early, t.reachOf(code).calls)
-	}
-	return t.limitedTo(func(call *ast.CallExpr, around []ast.Node) bool {
-		if reached[call] {
-			return early[call]
-		}
-		// Any stage may call a role, but one with late work belongs to a later stage.
-		return t.reads(call, around) && t.inBuild(around) && !addsLateWork(around[1])
-	})
-}
-
-func addsLateWork(declaration ast.Node) bool {
-	for n := range ast.Preorder(declaration) {
-		if takes(n, "Result") || takes(n, "Answer") {
+		if len(t.reachOf(code).calls) > 0 {
 			return true
 		}
 	}
-	return false
+	// Any stage may call a role, which may keep a file in a field or a package variable.
+	ofRoles := t.limitedTo(func(call *ast.CallExpr, around []ast.Node) bool {
+		return !reached[call] && t.reads(call, around) && t.inBuild(around)
+	})
+	return slices.ContainsFunc(slices.Collect(maps.Keys(ofRoles.holders)), func(holder name) bool { return holder.in == nil })
+}
+
+// mayRestore also looks into the functions that the code names.
+func (t trace) mayRestore(code ast.Node, outer []ast.Node, seen set) (found bool) {
+	ast.PreorderStack(code, slices.Clip(outer), func(n ast.Node, around []ast.Node) bool {
+		if member, ok := n.(*ast.SelectorExpr); ok {
+			found = found || slices.Contains([]string{"Always", "Delegated", "DoOn", "On", "Rescue", "Rollback"}, member.Sel.Name)
+		}
+		if used := t.of(n, around); !seen[used] {
+			seen[used] = true
+			found = found || slices.ContainsFunc(t.functions[used], func(f ast.Node) bool { return t.mayRestore(f, around, seen) })
+		}
+		return !found
+	})
+	return found
+}
+
+// ListedAfter returns the calls that get a directory's entries, if the function that has a call lists them after it.
+func ListedAfter(sources map[string][]byte, earlier Call) map[Call]bool {
+	calls := map[Call]bool{}
+	for _, pkg := range parse(sources) {
+		t := newTrace(pkg, Named).limitedTo(func(call *ast.CallExpr, _ []ast.Node) bool {
+			return slices.Contains([]string{"Glob", "ReadDir", "Walk", "WalkDir"}, lastWord(call.Fun))
+		})
+		var rest span
+		inspect(t.files, func(n ast.Node, around []ast.Node) {
+			if call, ok := n.(*ast.CallExpr); ok && t.callAt(call.Lparen, false) == earlier {
+				rest = span{from: call.End(), to: around[1].End()}
+			}
+		})
+		later := t.limitedTo(func(call *ast.CallExpr, around []ast.Node) bool { return rest.contains(call) && t.reads(call, around) })
+		maps.Copy(calls, later.calls())
+	}
+	return calls
 }
 
 // stagesBeforeUse returns how many stages precede the first use of a file in any recipe, or 0 if there is no use.

@@ -67,6 +67,12 @@ func (all assignments) add(n ast.Node, around []ast.Node) {
 			}
 			assign(all.of(to, around), value)
 		}
+	case *ast.RangeStmt:
+		if list, ok := n.X.(*ast.CompositeLit); ok {
+			for _, element := range list.Elts {
+				assign(all.of(n.Value, around), element)
+			}
+		}
 	case *ast.ValueSpec:
 		for i, value := range n.Values[:min(len(n.Values), len(n.Names))] {
 			assign(all.of(n.Names[i], around), value)
@@ -85,7 +91,7 @@ type evaluator struct {
 	assignments
 	reach
 	Inputs
-	depth int
+	within []name // the variables that are being evaluated
 }
 
 // evaluate returns the texts that an expression may have, at least one.
@@ -115,10 +121,10 @@ func (e evaluator) evaluate(expr ast.Expr, around []ast.Node) (texts []string) {
 }
 
 func (e evaluator) variable(v name) (texts []string) {
-	e.depth++
-	if e.depth > maxDepth {
+	if len(e.within) == maxDepth || slices.Contains(e.within, v) {
 		return nil
 	}
+	e.within = append(slices.Clip(e.within), v)
 	for _, value := range e.values[v] {
 		call, isArgument := value.around[len(value.around)-1].(*ast.CallExpr)
 		if isArgument && e.helpers[e.ofFunction[v.in]] && !e.calls[call] { // the helper reads another file there

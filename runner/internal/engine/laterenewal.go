@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/cachedfile"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
 )
@@ -18,7 +19,7 @@ func (c *comparison) renewsLateWork() bool {
 	if keepsValues || len(c.inputWrites()) == 0 || !program.OutlineOf(c.last.Context()).Hides() {
 		return false
 	}
-	return c.repeatsStagesRun() && c.lateWorkAsksForNewFiles()
+	return c.repeatsStagesRun() && c.wantedVersion() == stepid.NewVersion
 }
 
 // repeatsStagesRun reports whether every new build is likely to have the same values for those.
@@ -37,29 +38,30 @@ func (c *comparison) repeatsStagesRun() bool {
 	return true
 }
 
-// lateWorkAsksForNewFiles reports whether some function has a file that is read after the stage, and none
-// may need the old one. A cleanup may, and so may work on the control node.
-func (c *comparison) lateWorkAsksForNewFiles() (asks bool) {
+// wantedVersion asks the steps that have run, and the late ones that follow.
+func (c *comparison) wantedVersion() (wanted stepid.Version) {
 	stages := c.at + 1
 	for _, s := range stepsOf(c.last, c.at) { // a filter may have left some out
 		stages = max(stages, s.StageNumber)
 	}
-	for at := c.at + 1; at < len(c.done); at++ {
+	for at := range c.done {
 		for _, s := range stepsOf(c.last, at) {
-			if !s.Late {
+			if s.FileUse.Wants == nil || at > c.at && !s.Late {
 				continue
 			}
-			after, hasFile := s.FileUse.ReadAfter(stages)
-			if hasFile && (!after || c.mayRestore(s, at)) {
-				return false
+			own := s.FileUse.Wants(stages)
+			if own == stepid.NewVersion && c.mayKeepOldFile(s, at) {
+				return stepid.MaybeOld
 			}
-			asks = asks || hasFile
+			wanted = max(wanted, own)
 		}
 	}
-	return asks
+	return wanted
 }
 
-func (c *comparison) mayRestore(s stepid.Step, stage int) bool {
+// mayKeepOldFile reports whether a step has a cached file, or may restore one on this machine.
+func (c *comparison) mayKeepOldFile(s stepid.Step, stage int) bool {
+	cached := slices.ContainsFunc(program.OutlineOf(c.last.Context()).Caches(), func(cache cachedfile.Cache) bool { return cache.Reaches(s.Line) })
 	madeChange := slices.ContainsFunc(c.changes, func(l converge.LocalChange) bool { return l.Host == s.Host && !l.Delegated })
-	return s.CleansUp || madeChange || worksForOthers(c.last, stage)
+	return cached || madeChange || worksForOthers(c.last, stage)
 }
