@@ -242,7 +242,7 @@ var (
 	directoryListing = lazyregexp.New(`(\.Glob|\.ReadDir|\.WalkDir|filepath\.Walk)\(`)
 )
 
-// sourceFiles returns those that add stages or steps. Built-in recipes do not count.
+// sourceFiles returns the Go files that add stages or steps. Built-in recipes do not count.
 func (p *Play) sourceFiles() []string {
 	files := map[string]bool{}
 	for caller := range program.OutlineOf(p.Context()).Callers {
@@ -261,7 +261,7 @@ func (p *Play) sourceFiles() []string {
 	return slices.Sorted(maps.Keys(files))
 }
 
-// sourceHas reports whether the package of one of those has a text.
+// sourceHas reports whether the package of some stage or step has a text.
 func (p *Play) sourceHas(pattern *regexp.Regexp) bool {
 	for _, file := range p.sourceFiles() {
 		text := p.readSource(file)

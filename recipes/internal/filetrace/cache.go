@@ -29,7 +29,7 @@ type guarded struct {
 	owner, tested string // see [Cache]
 }
 
-// Caches returns those of a directory. It takes the same sources as [Calls].
+// Caches finds the caches in a directory. It takes the same sources as [Calls].
 func Caches(sources map[string][]byte) (all []Cache) {
 	for _, pkg := range parse(sources) {
 		if !slices.ContainsFunc(pkg.files, hasRead) {

@@ -24,7 +24,7 @@ type Inputs struct {
 	Fields func(name string) []string // the values that the recipes have in a field
 }
 
-// Paths returns those that the cache may read. Complete is false if it may read others.
+// Paths returns the files that the cache may read. Complete is false if it may read others.
 func (c Cache) Paths(in Inputs) (paths []string, complete bool) {
 	e := evaluator{assignments: c.assignments, reach: c.reach, Inputs: in}
 	for _, read := range c.reads {

@@ -13,8 +13,8 @@ import (
 
 // caches follows the local files that a recipe reads in its first build only; see package cachedfile.
 //
-// Invariant: if a step has the old content of a file that the recipe reads after the stage that changes it, the
-// run fails at its end. If that is only possible, the run warns.
+// Invariant: the run fails at its end if a step visibly has the old content, although the recipe reads the file
+// after the stage that changes it. If hrun cannot tell, it warns.
 type caches struct {
 	watch   cachedfile.Watch
 	written bool // a step may have written a file that the recipe reads

@@ -22,7 +22,7 @@ func (c *comparison) renewsLateWork() bool {
 	return c.repeatsStagesRun() && c.wantedVersion() == stepid.NewVersion
 }
 
-// repeatsStagesRun reports whether every new build is likely to have the same values for those.
+// repeatsStagesRun reports whether every new build is likely to have the same values in the stages that have run.
 func (c *comparison) repeatsStagesRun() bool {
 	if len(c.renewed.Stages) != len(c.last.Stages) {
 		return false

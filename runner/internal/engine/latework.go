@@ -11,7 +11,7 @@ import (
 
 // A function of After or a deferred task may hold a local file that the build has read, and use it only for
 // some results. No comparison shows that before the function has run. Nor can it always come from a new build,
-// which may choose other work, or have another time.
+// which may choose other work, or have another time; see laterenewal.go.
 //
 // Invariant: after a change of the control node, the function of a new build gets the same result, and the run
 // fails if that adds other work; see [lateCheck].
