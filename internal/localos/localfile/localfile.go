@@ -36,6 +36,12 @@ func (d *Digests) Changed(o Origin) bool {
 	return err == nil && now != o.SHA256
 }
 
+// WrittenSince reports whether a regular file was modified between a time and now.
+func WrittenSince(path string, since time.Time) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.Mode().IsRegular() && info.ModTime().After(since) && info.ModTime().Before(time.Now())
+}
+
 func digest(path string) (string, error) {
 	f, err := os.Open(path)
 	if err != nil {

@@ -5,6 +5,7 @@ package localuse
 import (
 	"cmp"
 	"path"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -121,4 +122,18 @@ func ReadAt(t tasks.Task) (first time.Time) {
 		}
 	}
 	return first
+}
+
+// WrittenSince reports whether a local file of an upload or a tree was written after a time, even with the same content.
+func WrittenSince(t tasks.Task, since time.Time) bool {
+	switch t := t.(type) {
+	case file.Upload:
+		return localfile.WrittenSince(OriginOf(t).Path, since)
+	case file.Tree:
+		return slices.ContainsFunc(t.Entries, func(e file.Entry) bool {
+			from := localfile.TreeOf(e)
+			return from != nil && localfile.WrittenSince(filepath.Join(from.Path, e.Name), since)
+		})
+	}
+	return false
 }

@@ -54,6 +54,7 @@ type builder struct {
 	early           earlyReads
 	standing        standing
 	caches          caches
+	made            madeFiles
 	sideBuilt       bool // the running build is not the latest
 	writeBacks      writeBacks
 	changedRescues  stepid.Values // see rescues.go
@@ -71,6 +72,7 @@ type builder struct {
 func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *builder {
 	b := &builder{run: r, plainBuild: build, facts: recipes.Facts{}, answers: map[any]any{}, awaited: map[string]string{}, postponed: map[[2]string]bool{}}
 	b.writeBacks.found = map[string]localWrite{}
+	b.made = newMadeFiles()
 	return b
 }
 
@@ -175,6 +177,7 @@ func (b *builder) afterStage(ctx context.Context, s *recipes.Stage) bool {
 	b.outdated, err = c.followLocalFiles(ctx)
 	b.dropReserve()
 	if err == nil {
+		c.stopAfterFailedMakers()
 		err = b.settersAfterStage(ctx, len(c.changes) > 0)
 	}
 	b.endComparison()
@@ -204,6 +207,7 @@ func (b *builder) advance(ctx context.Context) bool {
 	}
 	if more && !b.outdated && b.last != nil && !awaitsFile(b.last) { // the recipe has asked for the next build, which reads all files again
 		b.early.compared = nil
+		b.made = newMadeFiles()
 		b.dropAwaiting()
 	}
 	clear(b.awaited)

@@ -100,5 +100,8 @@ func (s *Scheduler) runStage(ctx context.Context, st *stage) {
 	s.transaction.leave(ctx, s.stopped)
 }
 
+// Stop holds back all stages that have not started, as if too many hosts had failed. It is for [Scheduler.Proceed].
+func (s *Scheduler) Stop() { s.stopped = true }
+
 // Err returns why the run has stopped, unless a host's failure is the cause.
 func (s *Scheduler) Err() error { return s.err }

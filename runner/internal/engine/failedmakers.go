@@ -1,0 +1,83 @@
+package engine
+
+import (
+	"slices"
+	"time"
+
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/program/localuse"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/tasks"
+)
+
+// A build that fails may leave its files incomplete or untested, and other hosts normally go on after a failure.
+//
+// Invariant: the run stops once the makers of local files have failed, if a later step is known to have one of those
+// files. A recipe that asks for a result in between decides that itself.
+
+// madeFiles is what the run has done to this machine since the recipe last asked for a build.
+type madeFiles struct {
+	since  time.Time
+	makers map[string]bool // the hosts with a local change; true if one only works for others
+	values stepid.Values   // of later steps, which a new build has changed
+	lacked bool            // the recipe has waited for a missing file, so there are no old values
+}
+
+func newMadeFiles() madeFiles { return madeFiles{since: time.Now(), makers: map[string]bool{}} }
+
+// stopAfterFailedMakers follows the comparison of a stage. One worker cannot stop a distributed run.
+func (c *comparison) stopAfterFailedMakers() {
+	for _, l := range c.changes {
+		c.made.makers[l.Host] = c.made.makers[l.Host] || l.Auxiliary
+	}
+	c.made.lacked = c.made.lacked || awaitsFile(c.last)
+	if c.outdated {
+		c.made.values = c.made.values.With(c.later)
+	}
+	if c.run.fleet.Check() || c.run.engine.share != nil || !c.makersFailed() || !c.usesMadeFiles() {
+		return
+	}
+	c.run.scheduler.Stop()
+	c.run.events.Warn(warning.StageFailed.Labelf("the run stops after stage %s, since later stages would send local files that may be incomplete; "+
+		"to stop after any failure there, set the stage's MaxFail to recipes.Hosts(0)", c.done[c.at].Name))
+}
+
+// makersFailed reports whether the control node has failed, or else all hosts that have changed it.
+func (c *comparison) makersFailed() bool {
+	failed := 0
+	for name, forOthers := range c.made.makers {
+		if c.goesOn(name) {
+			continue
+		}
+		if forOthers {
+			return true
+		}
+		failed++
+	}
+	return failed > 0 && failed == len(c.made.makers)
+}
+
+func (c *comparison) goesOn(host string) bool {
+	h := c.run.fleet.Lookup(host)
+	return c.run.fleet.Selected(host) && (h == nil || !h.Failed())
+}
+
+// usesMadeFiles reports whether a host that goes on has a later step with one of those files.
+func (c *comparison) usesMadeFiles() bool {
+	if awaitsFile(c.last) || c.outdated && slices.ContainsFunc(c.later.Hosts(), c.goesOn) {
+		return true
+	}
+	var later []stepid.Step
+	for at := c.at + 1; at < len(c.done); at++ {
+		later = append(later, stepsOf(c.last, at)...)
+	}
+	later = slices.DeleteFunc(later, func(s stepid.Step) bool { return !c.goesOn(s.Host) })
+	if len(c.made.values.OnLines(later)) > 0 {
+		return true
+	}
+	renewsLateWork := c.outdated && len(c.later) == 0
+	return slices.ContainsFunc(later, func(s stepid.Step) bool {
+		task, _ := s.FileUse.Task.(tasks.Task)
+		return localuse.WrittenSince(task, c.made.since) || c.made.lacked && maySend(s) || renewsLateWork && s.Late
+	})
+}
