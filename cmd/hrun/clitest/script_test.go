@@ -38,6 +38,7 @@ func TestMain(m *testing.M) {
 		"hrun-role":     func() { os.Exit(cli.Main(cli.Of("site", "an Ansible role", borrower{}))) },
 		"hrun-gorole":   goRoleProgram,
 		"hrun-stored":   storedProgram,
+		"hrun-built":    func() { os.Exit(cli.Main(cli.Of("built", "build, then start", built{}))) },
 		"hrun-desk":     deskProgram,
 		"mac":           mac,
 		"site":          func() { os.Exit(cli.Main(cli.Of("tagged", "tasks with tags", tagged{}))) },

@@ -10,6 +10,8 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/extravars"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/internal/config/roster"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/durable"
 	"github.com/hrun-dev/hrun/internal/redact"
 	"github.com/hrun-dev/hrun/inventory"
@@ -26,11 +28,19 @@ const longestLimit = 400
 func (w *work) suggestRerun(ctx context.Context, in *invocation.Invocation, f *applyFlags, err error) {
 	hosts := unfinished(w.result, err)
 	outside := slices.ContainsFunc(hosts, func(host string) bool { return !w.Includes(host) })
-	if len(hosts) == 0 || outside || len(hosts) >= len(w.Hosts()) || durable.WorkerOf(ctx) != nil {
+	if len(hosts) == 0 || outside || durable.WorkerOf(ctx) != nil {
 		return
 	}
-	control := w.result.Hosts[recipes.ControlNode(w.inv).Name]
+	name := recipes.ControlNode(w.inv).Name
+	control := w.result.Hosts[name]
 	if control.Failed > 0 || control.Unreachable { // the others may have finished with the files of an old build
+		return
+	}
+	if w.Includes(name) && worksForOthers(w.Play(), name) && !slices.Contains(hosts, name) { // a fix may need a new build
+		hosts = append(hosts, name)
+		slices.Sort(hosts)
+	}
+	if len(hosts) >= len(w.Hosts()) {
 		return
 	}
 	limit := limitFor(w.inv, hosts)
@@ -45,6 +55,12 @@ func (w *work) suggestRerun(ctx context.Context, in *invocation.Invocation, f *a
 		return
 	}
 	_ = in.Note("%s:\n  %s", lead, sh.Cmd(command[0], withLimit(command[1:], f.limit, limit)...))
+}
+
+// worksForOthers reports whether a play has a stage that changes a host only for the sake of other hosts.
+func worksForOthers(play *recipes.Play, host string) bool {
+	serves := func(h *recipes.Host) bool { return h.Name == host && program.IsAuxiliary(h.Host) }
+	return slices.ContainsFunc(play.Stages, func(s *recipes.Stage) bool { return !s.ReadOnly() && slices.ContainsFunc(s.Hosts, serves) })
 }
 
 // unfinished returns the sorted hosts that failed, were held back or were rolled back. It returns
@@ -86,11 +102,7 @@ func isUncopyable(arg string) bool {
 // names do not, as with a host of add_host. A long list is written to a temporary file.
 func limitFor(inv *inventory.Inventory, hosts []string) string {
 	limit := strings.Join(hosts, ",")
-	matched, err := inv.Match(limit)
-	var names []string
-	for _, h := range matched {
-		names = append(names, h.Name)
-	}
+	names, _, err := roster.Unwrap(inv.Roster(inventory.Host{})).Match(limit) // with the implicit localhost
 	slices.Sort(names)
 	if err != nil || !slices.Equal(names, hosts) {
 		return ""

@@ -75,3 +75,13 @@ func TestLimitIsReplaced(t *testing.T) {
 		}
 	}
 }
+
+func TestLimitMayNameTheImplicitControlNode(t *testing.T) {
+	inv, err := inventory.Sources{}.Parse("hosts.ini", []byte("web1\nweb2\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := limitFor(inv, []string{"localhost", "web2"}); got != "localhost,web2" {
+		t.Errorf("got %q", got)
+	}
+}
