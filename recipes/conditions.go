@@ -78,7 +78,7 @@ func (h *Host) keysOf(b *branch) (own string, all []string) {
 }
 
 func (h *Host) memberOf(w Work, caller program.Caller, causes []Step) *stepid.Member {
-	m := &stepid.Member{Line: caller.Short(), Content: w.content()}
+	m := &stepid.Member{Line: caller.Short(), Task: stepid.Of(w.taskValues()...), Content: w.content()}
 	for _, cause := range causes {
 		if earlier, ok := cause.work(); ok { // they may be all that differs
 			more := earlier.content()

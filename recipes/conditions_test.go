@@ -2,6 +2,7 @@ package recipes_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/program"
@@ -38,7 +39,7 @@ func TestMarkersDoNotDependOnSecrets(t *testing.T) {
 
 func TestMarkerFollowsItsTaskThroughEdits(t *testing.T) {
 	left := markersOf(t, nil, "up ann", "up bob", "up cyd")[1]
-	record := program.Record{Name: left.Name, Notes: []string{program.Notes(left)}, Origin: program.Origin{Task: "note release"}}
+	record := program.Record{Name: left.Name, Notes: strings.Split(program.Notes(left), "\n"), Origin: program.Origin{Task: "note release"}}
 	for name, c := range map[string]struct {
 		scripts []string
 		want    []int

@@ -19,12 +19,8 @@ func (w Work) title() string {
 
 // content returns what the work does, wherever it is in its list.
 func (w Work) content() stepid.Content {
-	values := []any{w.title(), dataOf(w.Task)}
+	values := w.taskValues()
 	if o := w.options; o != nil {
-		values = append(values, o.user)
-		if o.on != nil {
-			values = append(values, o.on.Name)
-		}
 		var causes []string
 		for _, cause := range o.causes {
 			causes = append(causes, cause.title)
@@ -33,6 +29,18 @@ func (w Work) content() stepid.Content {
 		values = append(values, causes)
 	}
 	return stepid.Of(values...)
+}
+
+// taskValues says what the work does, as whom and where.
+func (w Work) taskValues() []any {
+	values := []any{w.title(), dataOf(w.Task)}
+	if o := w.options; o != nil {
+		values = append(values, o.user)
+		if o.on != nil {
+			values = append(values, o.on.Name)
+		}
+	}
+	return values
 }
 
 // dataOf leaves out what a task refers to, such as the inventory or an interpreter.

@@ -36,11 +36,35 @@ func (m Marker) IsCondition() bool {
 func Inherit(m Marker, r Record) (Marker, bool) {
 	c, _ := m.Action.(condition)
 	name, isCondition := strings.CutPrefix(r.Name, conditionPrefix)
-	if c.member == nil || !isCondition || !c.member.Inherits(name, r.Origin.Task, r.Notes) {
+	if c.member == nil || !isCondition || r.Name == m.Name || !c.member.Inherits(name, r.Origin.Task, r.Notes) {
 		return m, false
 	}
 	c.inherited += " " + r.Marker().File()
 	m.Action = c
+	return m, true
+}
+
+// MemberOf returns the task of a marker from [MarkerOfMember], or else nil.
+func MemberOf(m Marker) *stepid.Member {
+	c, _ := m.Action.(condition)
+	return c.member
+}
+
+// IsOfNamesake reports whether a record has the name of a condition, apart from a key, but is that of another step.
+func IsOfNamesake(m Marker, r Record) bool {
+	member := MemberOf(m)
+	own, _ := stepid.CutKey(m.Name)
+	other, _ := stepid.CutKey(r.Name)
+	return member != nil && own == other && member.Disowns(r.Origin.Task, r.Notes)
+}
+
+// Avoid reports whether the record in the marker's file is that of another step. If so, it returns the marker
+// under another name, so that the record stays pending.
+func Avoid(m Marker, r Record) (Marker, bool) {
+	if r.Name != m.Name || !IsOfNamesake(m, r) {
+		return m, false
+	}
+	m.Name = conditionPrefix + MemberOf(m).KeyedName()
 	return m, true
 }
 

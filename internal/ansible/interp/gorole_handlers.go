@@ -75,6 +75,23 @@ func (h handler) inherits(w *walker, r program.Record) bool {
 	return false
 }
 
+// member returns the task that a condition is for, or nil.
+func (h handler) member() *stepid.Member {
+	m, isCondition := h.task.Code.(*program.Marker)
+	if !isCondition {
+		return nil
+	}
+	return program.MemberOf(*m)
+}
+
+// disowns reports whether a note in the record of a condition is for another step, as of another release. The
+// record's origin does not count, since its notes may be from several steps.
+func (h handler) disowns(line string) bool {
+	n, _ := parseNote(line)
+	member := h.member()
+	return member != nil && member.Disowns("", []string{n.Work})
+}
+
 // useName returns the name that the records of a role's conditions start with. A later use in the play gets
 // another, or the earlier one would take what a failed run has left pending for it.
 func (hs handlerSet) useName(r *project.Role) string {
@@ -271,6 +288,6 @@ func (w *walker) ifChanged(t *project.Task, code *goStep, sc *scope) error {
 		w.handlers[i].own = nil // or the end of the play would remove it
 		return err
 	}
-	w.handlers[i].notifications = notifications{}
+	w.handlers[i].notifications = notifications{keptPending: h.keptPending}
 	return w.handlers.clearRecords(w.driver, i, h.notifications)
 }

@@ -44,6 +44,7 @@ type note struct {
 
 	Repeatable []string `json:"repeatable,omitempty"`  // of Values; see [assignment.isRepeatable]
 	MaskedName string   `json:"masked_name,omitempty"` // see [handler.maskedName]
+	Work       string   `json:"work,omitempty"`        // only for a Go role's condition; see [handler.disowns]
 }
 
 func parseNote(line string) (n note, ok bool) {
@@ -56,7 +57,7 @@ func parseNote(line string) (n note, ok bool) {
 // notification is this run's part of a record.
 type notification struct {
 	name   string // of the record: the handler's marker, and a digest of its instance if it has one
-	note   note   // zero if the handler has no variables
+	note   note   // zero if the handler has no variables, and is not a Go role's condition
 	varies bool   // the note has values that tasks have set
 }
 
@@ -77,7 +78,7 @@ func (w *walker) isSecret(text string) bool {
 
 // notification returns what a record has to say of the handler now. For assumed, see [handler.noteValues].
 func (h *handler) notification(w *walker, assumed *jinja.Dict) notification {
-	n := notification{name: h.marker}
+	n := h.plainNotification()
 	if len(h.reads(w).names) == 0 {
 		return n
 	}
@@ -86,6 +87,16 @@ func (h *handler) notification(w *walker, assumed *jinja.Dict) notification {
 		n.name += instanceMark + memento.Digest(fmt.Sprint(n.note.Instance) + n.note.MaskedName)[:6]
 	}
 	h.noteValues(w, &n, assumed)
+	return n
+}
+
+// plainNotification is that of a handler without variables, such as a Go role's condition.
+func (h *handler) plainNotification() notification {
+	n := notification{name: h.marker}
+	member := h.member()
+	if member != nil {
+		n.note = note{Version: noteVersion, Work: member.WorkNote()}
+	}
 	return n
 }
 

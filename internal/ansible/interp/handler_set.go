@@ -83,8 +83,15 @@ func (hs handlerSet) claim(w *walker, i int) {
 		}
 		for _, line := range r.Notes {
 			same := func(e earlierRun) bool { return e.record == r.Name && e.line == line }
-			if !slices.ContainsFunc(h.earlier, same) && !slices.ContainsFunc(h.keptPending, same) {
-				h.earlier = extend(h.earlier, earlierRun{r.Name, &r, line, h.scope})
+			run := earlierRun{r.Name, &r, line, h.scope}
+			switch {
+			case slices.ContainsFunc(h.earlier, same) || slices.ContainsFunc(h.keptPending, same):
+			case h.disowns(line):
+				h.keptPending = extend(h.keptPending, run)
+				carry := carryover{earlierRun: run, task: h.task}
+				carry.warn(w, "this run's task of that name has another script and other causes, so it stays pending")
+			default:
+				h.earlier = extend(h.earlier, run)
 			}
 		}
 	}

@@ -15,8 +15,8 @@ import (
 // Family is the tasks of one title, host and stage that run if others have changed. Each needs a marker
 // that the next run finds, although that may add them in another order, or with a fixed script.
 //
-// The marker of a single task has the family's name. Others add a key, as in "NAME [BRANCH-CAUSE-OWN]".
-// Earlier releases numbered them instead, as in "NAME (2)".
+// The marker of a single task has the family's name, unless another step's marker has that. Others add a key,
+// as in "NAME [BRANCH-CAUSE-OWN]". Earlier releases numbered them instead, as in "NAME (2)".
 type Family struct {
 	Name    string
 	Members []*Member
@@ -35,7 +35,8 @@ type Family struct {
 type Member struct {
 	Causes  []string // the titles of the tasks whose change makes it due, without secrets
 	Line    string
-	Content Content
+	Task    Content             // of the task alone
+	Content Content             // with that of its causes
 	Hide    func(string) string // removes the secrets from a text
 
 	family     *Family
@@ -45,6 +46,7 @@ type Member struct {
 const (
 	keyLength  = 8                     // hex digits of each part
 	noteFormat = "namesake 1 %d %d %s" // with its version: the position, the number of members, and the others' keys
+	workFormat = "work 1 %s %s"        // with its version: the keys of the causes and of the task
 )
 
 var (
@@ -141,12 +143,7 @@ func wordKeys(members []*Member) map[*Member][]string {
 // plainWords leaves out what may be random, or the hash of a secret. Numbers come last, since they may
 // only count the turns of a loop.
 func (m *Member) plainWords() []string {
-	var c Content
-	for _, text := range m.Content.Texts {
-		if len(text) <= longText {
-			c.Texts = append(c.Texts, m.Hide(text))
-		}
-	}
+	c := Content{Texts: m.plainTexts(m.Content)}
 	var names, numbers []string
 	for _, w := range c.Timeless().words() {
 		switch {
@@ -160,13 +157,28 @@ func (m *Member) plainWords() []string {
 	return append(names, numbers...)
 }
 
+// plainTexts returns the short texts, without secrets.
+func (m *Member) plainTexts(c Content) (texts []string) {
+	for _, text := range c.Texts {
+		if len(text) <= longText {
+			texts = append(texts, m.Hide(text))
+		}
+	}
+	return texts
+}
+
 // Name returns that of the member's marker.
 func (m *Member) Name() string {
 	f := m.family
 	if len(f.Members) == 1 && f.Branch == "" {
 		return f.Name
 	}
-	return fmt.Sprintf("%s [%s-%s-%s]", f.Name, f.Branch, m.cause, m.own)
+	return m.KeyedName()
+}
+
+// KeyedName is like Name, but a single task has a key too.
+func (m *Member) KeyedName() string {
+	return fmt.Sprintf("%s [%s-%s-%s]", m.family.Name, m.family.Branch, m.cause, m.own)
 }
 
 // Numbered returns the names that earlier releases gave the family's markers.
@@ -181,10 +193,34 @@ func (m *Member) Numbered() []string {
 // Notes returns the lines of the marker by which the member is found if its key changes.
 func (m *Member) Notes() []string {
 	f := m.family
+	notes := []string{m.WorkNote()}
 	if len(f.Members) == 1 {
-		return nil
+		return notes
 	}
-	return []string{fmt.Sprintf(noteFormat, slices.Index(f.Members, m), len(f.Members), m.others())}
+	return append(notes, fmt.Sprintf(noteFormat, slices.Index(f.Members, m), len(f.Members), m.others()))
+}
+
+// WorkNote returns the one of those that [Member.Disowns] reads.
+func (m *Member) WorkNote() string { return fmt.Sprintf(workFormat, m.cause, m.taskKey()) }
+
+func (m *Member) taskKey() string { return short(m.plainTexts(m.Task)...) }
+
+// Disowns reports whether a marker is that of another step, as of another release or recipe: both its causes and
+// its task differ from the member's. A marker of an earlier version of hrun does not say that.
+func (m *Member) Disowns(origin string, notes []string) bool {
+	noted := false
+	for _, note := range notes {
+		var cause, task string
+		_, err := fmt.Sscanf(note, workFormat, &cause, &task)
+		if err != nil {
+			continue
+		}
+		if cause == m.cause || task == m.taskKey() {
+			return false
+		}
+		noted = true
+	}
+	return noted && !slices.Contains(m.Causes, origin)
 }
 
 func (m *Member) number() uint32 { return crc32.ChecksumIEEE([]byte(m.cause + m.own)) }
@@ -197,7 +233,7 @@ func (m *Member) others() string { return fmt.Sprintf("%08x", m.family.total-m.n
 func (m *Member) Inherits(name, origin string, notes []string) bool {
 	f := m.family
 	suffix, related := strings.CutPrefix(name, f.Name)
-	if !related || suffix != "" && f.All[name] != nil || f.markers[name] {
+	if !related || suffix != "" && f.All[name] != nil || f.markers[name] || m.Disowns(origin, notes) {
 		return false
 	}
 	caused := only(f.Members, func(m *Member) bool { return slices.Contains(m.Causes, origin) })

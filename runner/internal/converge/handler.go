@@ -1,7 +1,6 @@
 package converge
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
@@ -40,32 +39,45 @@ func (h *Host) Markers() (all []program.Marker) {
 	return all
 }
 
-// inheritMarkers gives conditions the markers that earlier runs have left for their tasks under other
-// names. It reports whether there are any, since those conditions have to be probed again.
-func (h *Host) inheritMarkers(items ...*item) (found bool) {
+// matchMarkers fits conditions to the markers that earlier runs have left: each inherits those of its task
+// under other names, and avoids that of another step. It reports whether any has to be probed again.
+func (h *Host) matchMarkers(items ...*item) (changed bool) {
 	if len(h.handlers.unclaimed) == 0 {
 		return false
 	}
-	files := slices.Sorted(maps.Keys(h.handlers.unclaimed))
 	for _, it := range items {
+		for i, m := range it.notify {
+			it.notify[i], _ = h.handlers.avoidOthers(m)
+		}
 		if !it.silent() || len(program.Inherited(*it.marker())) > 0 {
 			continue
 		}
-		for _, file := range files {
-			m, inherits := program.Inherit(*it.marker(), h.handlers.unclaimed[file])
-			if !inherits {
-				continue
-			}
-			it.step = new(*it.step)
-			it.step.Marker = &m
-			it.step.Task = m
-			it.task = m
-			it.revision++
-			h.seen.drop(it)
-			found = true
+		m, avoids := h.handlers.avoidOthers(*it.marker())
+		m, inherits := h.handlers.inherit(m)
+		if !avoids && !inherits {
+			continue
 		}
+		it.step = new(*it.step)
+		it.step.Marker = &m
+		it.step.Task = m
+		it.task = m
+		it.revision++
+		h.seen.drop(it)
+		changed = true
 	}
-	return found
+	return changed
+}
+
+// matchAllMarkers calls [Host.matchMarkers] for the work so far.
+func (h *Host) matchAllMarkers() (changed bool) {
+	if len(h.handlers.unclaimed) == 0 {
+		return false
+	}
+	items := slices.Clone(h.items)
+	for _, p := range h.parts { // for the flows, which are not listed
+		items = append(items, descendants(p.work)...)
+	}
+	return h.matchMarkers(items...)
 }
 
 // markersToWrite returns the markers that the item's change writes.

@@ -70,6 +70,7 @@ func (f *Fleet) WarnOfLeftovers() {
 	}
 	hosts := map[string][]string{} // by path
 	become := map[string]bool{}    // by path
+	causes := map[string]string{}  // by path, if this run has a namesake
 	for _, h := range f.Hosts() {
 		if h.recovered() { // it was probed in the middle of this run
 			continue
@@ -86,18 +87,37 @@ func (f *Fleet) WarnOfLeftovers() {
 			path := h.handlers.leftover.path + "/" + name
 			hosts[path] = append(hosts[path], h.Name)
 			become[path] = become[path] || h.inventory.Connection.Become.Enabled
-			if m, ok := program.MarkerOf(name); ok && f.cfg.Check {
+			m, ok := program.MarkerOf(name)
+			switch {
+			case ok && h.hasNamesakeOf(m):
+				causes[path] = h.handlers.leftover.origins[name].Task
+			case ok && f.cfg.Check:
 				reportLeftover(h, m)
 			}
 		}
 	}
 	for _, path := range slices.Sorted(maps.Keys(hosts)) {
-		if m, ok := program.MarkerOf(path[strings.LastIndexByte(path, '/')+1:]); ok {
-			f.cfg.Events.Warn(warning.LeftoverHandler.Labelf("%s: %s is pending from an earlier run, but is not part of this one: apply the recipe that it belongs to, with all its tags and stages; if it was renamed or removed, do its work by hand and %s",
-				strings.Join(hosts[path], ", "), report.Event{Task: m.String()}.Title(),
-				f.cfg.Events.Audience.Setting("run: "+dropCommand(hosts[path], m, become[path]), "remove "+path)))
+		m, ok := program.MarkerOf(path[strings.LastIndexByte(path, '/')+1:])
+		if !ok {
+			continue
 		}
+		subject := strings.Join(hosts[path], ", ") + ": " + report.Event{Task: m.String()}.Title()
+		drop := f.cfg.Events.Audience.Setting("run: "+dropCommand(hosts[path], m, become[path]), "remove "+path)
+		if cause := causes[path]; cause != "" {
+			f.cfg.Events.Warn(warning.LeftoverHandler.Labelf("%s is pending from an earlier run, for a change of %q; this run's task of that name has another script and other causes, "+
+				"so it stays pending for the recipe or release that it belongs to; if that is obsolete, %s", subject, cause, drop))
+			continue
+		}
+		f.cfg.Events.Warn(warning.LeftoverHandler.Labelf("%s is pending from an earlier run, but is not part of this one: apply the recipe that it belongs to, with all its tags and stages; "+
+			"if it was renamed or removed, do its work by hand and %s", subject, drop))
 	}
+}
+
+// hasNamesakeOf reports whether a condition of this run has the name of a marker, but disowns it. That is usually the
+// marker of a release that has been replaced, so it does not count against a check.
+func (h *Host) hasNamesakeOf(m program.Marker) bool {
+	left := h.handlers.unclaimed[m.File()]
+	return slices.ContainsFunc(h.Markers(), func(own program.Marker) bool { return program.IsOfNamesake(own, left) })
 }
 
 // reportLeftover keeps a check from finding a host in sync while work is pending there.

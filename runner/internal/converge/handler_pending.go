@@ -139,6 +139,21 @@ func (p *pendingHandlers) claimAll(belongs func(program.Record) bool) (claimed [
 	return claimed
 }
 
+// avoidOthers is like [program.Avoid], for the markers of earlier runs.
+func (p *pendingHandlers) avoidOthers(m program.Marker) (_ program.Marker, renamed bool) {
+	return program.Avoid(m, p.unclaimed[m.File()])
+}
+
+// inherit is like [program.Inherit], for all markers of earlier runs.
+func (p *pendingHandlers) inherit(m program.Marker) (_ program.Marker, found bool) {
+	for _, file := range slices.Sorted(maps.Keys(p.unclaimed)) {
+		var inherits bool
+		m, inherits = program.Inherit(m, p.unclaimed[file])
+		found = found || inherits
+	}
+	return m, found
+}
+
 // claim notes that this run takes care of a marker, so that it is no longer reported as left over.
 func (p *pendingHandlers) claim(file string) {
 	delete(p.unclaimed, file)

@@ -69,8 +69,8 @@ func (h *Host) observeAhead(ctx context.Context, wanted, later []*item) (probed 
 	err = h.session.Do(ctx, b, take)
 	if first && err == nil {
 		h.handlers.leftover.dir.boot = h.session.Status().BootID
-		inherited := h.inheritMarkers(h.items...)
-		if inherited && timeout == nil {
+		changed := h.matchAllMarkers()
+		if changed && timeout == nil {
 			_, err = h.observeAhead(ctx, wanted, later)
 		}
 	}

@@ -15,7 +15,7 @@ import (
 // Only the goroutine that works on its host writes it; a delegated task has one item on each of its two hosts.
 // After a takeover, worker_recovery.go and worker_replay.go fill it in from the journal.
 type item struct {
-	// Set when it is made and listed. Only [Host.inheritMarkers] replaces the step. Later, a branch sets
+	// Set when it is made and listed. Only [Host.matchMarkers] replaces the step, or a marker in notify. Later, a branch sets
 	// quiet and resultUsed on its source, [delegation.updateRemote] copies both, and an [Update] shortens notify.
 	step *program.Step
 	scope
@@ -105,12 +105,13 @@ type verdict struct {
 func (h *Host) add(steps []*program.Step, in scope) (items []*item) {
 	for _, s := range steps {
 		it := h.newItem(s, in)
+		h.matchMarkers(it)
 		items = append(items, it)
 		if s.If != nil {
 			in := in
 			in.notify = nil
 			it.when = h.newItem(s.If, in)
-			h.inheritMarkers(it.when)
+			h.matchMarkers(it.when)
 			items = append(items, it.when)
 		}
 	}
