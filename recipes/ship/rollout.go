@@ -25,6 +25,9 @@ type rollout struct {
 func (r rollout) add(h *recipes.Host, installation []tasks.Task) {
 	history := r.found.historyWith(r.to.name, r.Keep)
 	h.Task(r.guard(history))
+	if r.found.otherSecrets {
+		h.Task(r.concealReleases(h.Host))
+	}
 	if _, isHTTP := r.Health.(condition.HTTP); isHTTP && r.found.lacksCurl { // otherwise a good release would be rolled back
 		h.Task(expect.That{Condition: condition.Command{Name: "curl is installed", Script: "command -v curl || { echo 'the health check needs the package curl'; exit 1; }"}})
 	}
@@ -33,6 +36,7 @@ func (r rollout) add(h *recipes.Host, installation []tasks.Task) {
 	for _, t := range installation {
 		h.Task(t).Notify(r.restart(h)) // it may repair the running release
 	}
+	r.flushOthers(h)
 
 	switch healthy := r.found.healthy; {
 	case len(healthy) == 0:

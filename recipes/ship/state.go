@@ -25,6 +25,8 @@ type state struct {
 	sameSecrets []string  // those whose secrets are the service's
 	healthy     []release // those in the history, the latest first
 	history     string    // the text of that file
+
+	otherSecrets bool // a release has secrets that are not the service's
 }
 
 const historyHeader = "# Healthy releases, the latest first. Written by hrun, format 1.\n"
@@ -58,6 +60,7 @@ for d in ` + sh.Word(s.releasesDir()) + `/*; do
 	case ${d##*/} in *[!0-9a-f-]*) continue ;; esac
 	echo "release ${d##*/}"
 	if ` + s.hasSecrets() + `; then echo same; fi
+	if [ -f "$d` + secretsFile + `" ]; then echo secrets; fi
 	if [ -f "$d` + unitFile + `" ]; then sed 's/^/unit /' "$d` + unitFile + `" && echo || exit; fi
 done`
 }
@@ -99,6 +102,10 @@ func (s Service) parse(printed string) (found state, err error) {
 			}
 		case "same":
 			found.sameSecrets = append(found.sameSecrets, name)
+		case "secrets":
+			if len(s.SecretEnvironment) == 0 || !slices.Contains(found.sameSecrets, name) {
+				found.otherSecrets = true
+			}
 		case "unit":
 			units[name] += value + "\n"
 		}
