@@ -110,8 +110,19 @@ func (r *Rolling) validate() error {
 	return nil
 }
 
-// rollings returns the host's rolling updates, keyed by what they apply to.
+// implicit reports whether r is the update that shipped services make of their stage. It leaves no
+// marker, so its name may stand for different updates in different stages.
+func (r *Rolling) implicit() bool { return r != nil && r.Name == program.ShippingUpdate && !r.ends() }
+
+// rollings returns those of [Host.allRollings] whose names must mean the same in every stage.
 func (h *Host) rollings() map[string]*Rolling {
+	all := h.allRollings()
+	maps.DeleteFunc(all, func(_ string, r *Rolling) bool { return r.implicit() })
+	return all
+}
+
+// allRollings returns the host's rolling updates, keyed by what they apply to.
+func (h *Host) allRollings() map[string]*Rolling {
 	all := map[string]*Rolling{}
 	if h.Rolling != nil {
 		all["the stage"] = h.Rolling
@@ -127,8 +138,9 @@ func (h *Host) rollings() map[string]*Rolling {
 // checkRollings validates the host's rolling updates.
 func (h *Host) checkRollings() {
 	known := map[string]*Rolling{}
-	for _, of := range slices.Sorted(maps.Keys(h.rollings())) {
-		r := h.rollings()[of]
+	all := h.allRollings()
+	for _, of := range slices.Sorted(maps.Keys(all)) {
+		r := all[of]
 		if err := r.validate(); err != nil {
 			h.AddError(fmt.Errorf("%s: %w", of, err))
 			continue
@@ -153,11 +165,26 @@ func (r *Rolling) batches() Batches {
 
 // Rolls reports whether any host in the stage takes part in a rolling update.
 func (s *Stage) Rolls() bool {
-	return slices.ContainsFunc(s.Hosts, func(h *Host) bool { return len(h.rollings()) > 0 })
+	return slices.ContainsFunc(s.Hosts, func(h *Host) bool { return len(h.allRollings()) > 0 })
 }
 
-// checkRolling finds contradictions between the stage and its hosts.
+// shareImplicitUpdate lets the hosts that ship no service join the update of those that do. A host with
+// rolling handlers or with YAML stays out, since those may not be allowed in an update.
+func (s *Stage) shareImplicitUpdate() {
+	i := slices.IndexFunc(s.Hosts, func(h *Host) bool { return h.Rolling.implicit() })
+	if i < 0 {
+		return
+	}
+	for _, h := range s.Hosts {
+		if len(h.allRollings()) == 0 && h.frame == nil {
+			h.Rolling = s.Hosts[i].Rolling
+		}
+	}
+}
+
+// checkRolling completes the stage's update, and finds contradictions between the stage and its hosts.
 func (s *Stage) checkRolling() error {
+	s.shareImplicitUpdate()
 	if len(s.Serial) > 0 && s.Rolls() {
 		return errors.New("a stage cannot have both Serial and a rolling update; use Rolling.Serial")
 	}

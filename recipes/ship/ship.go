@@ -79,7 +79,7 @@ func (s Service) On(h *recipes.Host) error {
 	}
 	err := s.add(h)
 	if err != nil {
-		return fmt.Errorf("service %s: %w", s.Name, err)
+		return fmt.Errorf("service %s: %w", cmp.Or(s.Name, "without a name"), err)
 	}
 	return nil
 }
@@ -117,9 +117,14 @@ func (s Service) add(h *recipes.Host) error {
 func (s Service) joinUpdate(h *recipes.Host) error {
 	switch {
 	case h.Rolling == nil:
-		h.RollingUpdate(&recipes.Rolling{Name: s.Name, Serial: s.Serial})
-	case s.Serial != nil && !slices.Equal(s.Serial, h.Rolling.Serial):
+		h.RollingUpdate(&recipes.Rolling{Name: program.ShippingUpdate, Serial: s.Serial})
+	case s.Serial == nil || slices.Equal(s.Serial, h.Rolling.Serial):
+	case h.Rolling.Name != program.ShippingUpdate:
 		return fmt.Errorf("the stage is already the rolling update %q; set Serial there", h.Rolling.Name)
+	case h.Rolling.Serial != nil:
+		return errors.New("another service of the stage has a different Serial")
+	default:
+		h.Rolling.Serial = s.Serial
 	}
 	return nil
 }
