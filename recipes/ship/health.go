@@ -1,6 +1,7 @@
 package ship
 
 import (
+	"math"
 	"slices"
 	"strconv"
 	"time"
@@ -22,12 +23,14 @@ type healthy struct {
 
 const defaultWithin = 30 * time.Second
 
-func (c healthy) await() wait.Until {
+func (c healthy) await() wait.Until { return wait.For(c, c.limit()) }
+
+func (c healthy) limit() time.Duration {
 	within := c.service.Within
 	if c.again { // too short a limit may be why the new release has failed
 		within = max(within, defaultWithin)
 	}
-	return wait.For(c, c.service.Settle+within)
+	return c.service.Settle + within
 }
 
 func (c healthy) String() string {
@@ -43,24 +46,48 @@ func (c healthy) Secrets() []sh.Secret { return c.service.healthSecrets() }
 
 // Look compares the start of the process with that of a new one, because /proc/uptime has another
 // origin in some containers. Both are in hundredths of a second; see proc_pid_stat(5).
+//
+// The health check runs only once the release's own process has settled, so that one that hangs does not
+// also hold up the probes ahead of the wait. A process that only has to settle prints nothing, since the
+// wait would show that in place of a later check that it cuts short.
+//
+// The timer ends the session that [wait.Until] gives each look, whose own limit in a probe may be longer.
 func (c healthy) Look() sh.Script {
 	s := c.service
 	check := sh.Subshell(s.healthScript())
-	log := sh.Script(`journalctl -q --no-pager -o cat -n 10 "_SYSTEMD_INVOCATION_ID=$(show InvocationID)"`)
 	if c.saved {
 		check = sh.Cmd("sh", s.dir(c.release)+healthFile)
-		log = sh.Cmd("echo", "see journalctl -u "+s.Name) // this run cannot mask the secrets of an earlier release
 	}
 	settle := sh.Script(strconv.FormatInt(int64(s.Settle/(10*time.Millisecond)), 10))
+	limit := sh.Script(strconv.FormatFloat(math.Ceil(c.limit().Seconds()), 'f', 0, 64))
 	return `show() { systemctl show --value -p "$1" ` + sh.Word(s.unitName()) + `; }
-fail() { ` + log + `; printf '%s\n' "$1"; exit 1; }
+fail() { journalctl -q --no-pager -o cat -n 10 "_SYSTEMD_INVOCATION_ID=$(show InvocationID)"; printf '%s\n' "$1"; exit 1; }
 started() { read -r stat <"/proc/$1/stat" && set -- ${stat##*') '} && echo "${20}"; }
+settled() {
+	began=$(started "$(show MainPID)" 2>/dev/null) || fail "the process has ended$(show ExecMainStatus | sed -n 's/^[1-9]/ with status &/p')"
+	[ $(($(started self) - began)) -lt ` + settle + ` ] || return 0
+	restarts=$(show NRestarts)
+	[ "$restarts" != 0 ] || exit 1
+	fail "the process has not kept running; systemd has restarted it $restarts times"
+}
 case $(show EnvironmentFiles) in *` + sh.Word(s.dir(c.release)+"/") + `*) ;; *) echo 'systemd has not loaded this release'; exit 1 ;; esac
-answer=$( ` + check + ` 2>&1)
-status=$?
-began=$(started "$(show MainPID)" 2>/dev/null) || fail "the process has ended$(show ExecMainStatus | sed -n 's/^[1-9]/ with status &/p')"
-[ $(($(started self) - began)) -ge ` + settle + ` ] || fail "the process has not kept running; systemd has restarted it $(show NRestarts) times"
-[ "$status" = 0 ] || fail "the health check fails: $answer"`
+case $(readlink "/proc/$(show MainPID)/cwd") in
+` + sh.Word(s.dir(c.release)+"/") + `*) ;;
+` + sh.Word(s.releasesDir()+"/") + `*) echo 'the process of another release is still running'; exit 1 ;;
+esac
+settled
+trap 'trap "" TERM; fail "the health check has not finished in time"' TERM
+sleep ` + limit + ` >/dev/null 2>&1 &
+timer=$!
+(
+	answer=$( ` + check + ` 2>&1)
+	status=$?
+	kill -KILL $timer
+	settled
+	[ "$status" = 0 ] || fail "the health check fails: $answer"
+) &
+wait $timer 2>/dev/null && kill -TERM 0
+wait $!`
 }
 
 func (s Service) healthScript() sh.Script {
