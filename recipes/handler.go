@@ -91,6 +91,10 @@ func (h *Host) checkHandlers() {
 		if hd.Name == "" || len(hd.marker().File()) > longest {
 			h.AddError(fmt.Errorf("handler %q: the name must be 1 to about %d characters long", hd.Name, longest))
 		}
+		if isNilAction(hd.Action) {
+			h.addErrorAt(h.callerOf(hd), fmt.Errorf("handler %q: it has no action", hd.Name))
+			continue
+		}
 		if v, ok := hd.Action.(validator); ok {
 			if err := v.Validate(); err != nil {
 				h.addErrorAt(h.callerOf(hd), fmt.Errorf("handler %q: %w", hd.Name, err))
@@ -108,7 +112,11 @@ func (h *Host) checkHandlers() {
 			h.AddError(fmt.Errorf("%s: the name is too long for IfChanged, which records it on the host", name))
 		}
 	}
-	h.checkRollings()
+	err := h.nilInRollings()
+	h.AddError(err)
+	if err == nil {
+		h.checkRollings()
+	}
 	for _, w := range h.Work {
 		for _, hd := range w.Notify {
 			if !slices.Contains(h.Handlers, hd) {

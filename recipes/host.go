@@ -105,6 +105,9 @@ func (h *Host) addErrorAt(caller program.Caller, err error) {
 // same thing: an identical state or check is added again only if the work between them may have
 // changed it, and an identical script never is. A different task with the same name
 // is a contradiction, and fails the build; for a sequence, use [Host.Task].
+//
+// Do compares a task only with the last one of that name, and only if both come from Do in the same
+// stage, the same part of a block and the same function of [Host.After].
 func (h *Host) Do(ts ...tasks.Task) {
 	caller := program.CallSite()
 	for _, t := range ts {
@@ -171,6 +174,10 @@ func (h *Host) addAgain(last int, added Work) {
 
 // accepts reports whether a task is valid, and records its errors.
 func (h *Host) accepts(t tasks.Task, caller program.Caller) bool {
+	if isNilTask(t) {
+		h.addErrorAt(caller, errNilTask)
+		return false
+	}
 	h.AddError(revealed(t)) // dropped later if the play has no secret
 	if v, ok := t.(validator); ok {
 		if err := v.Validate(); err != nil {

@@ -46,6 +46,10 @@ type options struct {
 // Unlike [Host.Do], it always appends, so a host can do the same thing twice, or stop a
 // service and start it again later.
 func (h *Host) Task(t tasks.Task) Step {
+	if isNilTask(t) {
+		h.addErrorAt(program.CallSite(), errNilTask)
+		return Step{}
+	}
 	h.steps++
 	s := Step{h, t.String(), &options{}}
 	s.options.name = program.ResultName(s.title, fmt.Sprintf("%s, task %d", h.place, h.steps))
