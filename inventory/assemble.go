@@ -50,7 +50,7 @@ func assemble(dir string, tree groupTree, declared []Host, faults *multierror.Er
 		h.env = env
 		return h
 	})
-	inv.ledger = decode.NewHook(&env.used.decoded)
+	inv.ledger = decode.NewHook(&env.used.decoded, env.from.Warn)
 	for i, h := range declared {
 		if _, twice := inv.byName[h.Name]; h.Name == "" || twice {
 			faults = multierror.Append(faults, fmt.Errorf("host name %q is empty or a duplicate", h.Name))

@@ -17,6 +17,8 @@ import (
 // The fields that r sets are kept. Each zero field comes from the variable in the run's inventory,
 // or else from r's method WithDefaults. Hosts may have different values; see [PerHost]. The build
 // fails if a parameter is unknown or invalid, or if a required one is missing.
+//
+// WithDefaults does not see the inventory's values, so derive one parameter from another in Build or On.
 func Bind(variable string, r Recipe) Recipe {
 	if named, ok := r.(Named); ok {
 		return Named{named.Name, bound{variable, named.Recipe}}
@@ -38,7 +40,7 @@ func (b bound) Build(p *Play) error {
 		return slices.DeleteFunc(p.Inventory.Hosts(), func(h inventory.Host) bool { return !run.Selects(h.Name) }), nil
 	}
 	r, err := perVariant(p.Inventory, b.variable, included, func(inv *inventory.Inventory) (Recipe, error) {
-		return binding.Bind(inv, b.variable, b.recipe)
+		return binding.Bind(inv, b.variable, b.recipe, func(w string) { p.Warn("%s", w) })
 	})
 	if err != nil {
 		return err

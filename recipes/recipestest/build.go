@@ -71,7 +71,7 @@ func BuildKnowing(t testing.TB, known recipes.Facts, inv *inventory.Inventory, r
 		t.Fatal(err)
 	}
 	for _, w := range play.Warnings {
-		if text, name := warning.Split(w); name == warning.UnboundParameters {
+		if text, name := warning.Split(w); name == warning.UnboundParameters || name == warning.DerivedDefault {
 			t.Log("warning:", text)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/binding"
+	"github.com/hrun-dev/hrun/internal/value/decode"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 )
@@ -77,7 +78,7 @@ func OfSource[R any, P interface {
 	recipes.Recipe
 }](name, doc string, source Source) Recipe {
 	return Recipe{Name: name, Doc: doc, Defaults: binding.Defaults(P(new(R))), source: source, New: func(inv *inventory.Inventory) (recipes.Recipe, error) {
-		return binding.Bind(inv, name, P(new(R)))
+		return binding.Bind(inv, name, P(new(R)), decode.WarnOf(inv))
 	}}
 }
 

@@ -33,6 +33,7 @@ const (
 	DecimalMode          Name = "decimal-mode"
 	DefaultMode          Name = "default-mode"
 	DefaultStatsPassword Name = "default-stats-password"
+	DerivedDefault       Name = "derived-default"
 	DroppedScript        Name = "dropped-script"
 	DuplicateKey         Name = "duplicate-key"
 	ExperimentalProvider Name = "experimental-provider"
@@ -114,7 +115,7 @@ const (
 func Names() []Name {
 	return []Name{
 		AfterVariable, AnsibleDifference, AnsibleVersion, BastionKey, BeyondPlan, BrokenInclude, CAExpiry, ClusterOverride, CorosyncChange, DatabaseEncoding, DecimalMode,
-		DefaultMode, DefaultStatsPassword, DroppedScript, DuplicateKey, ExperimentalProvider, FactCache, FenceRace, FencingOff, FilePermissions,
+		DefaultMode, DefaultStatsPassword, DerivedDefault, DroppedScript, DuplicateKey, ExperimentalProvider, FactCache, FenceRace, FencingOff, FilePermissions,
 		FirewalldClients, FirewalldConflict, ForeignLink, FormerLogin, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, HostRecord, IgnoredGoRole, IgnoredInventory,
 		IgnoredPlugin, IgnoredSetting, InventoryProgram, IrreversibleChange,
 		Leftover, LeftoverHandler, LeftoverKept, LinkDown, LocalFile, LockHeld, MaintenanceMode, MissingHandler, MissingValue, MixedVersions, MoveRolledBack, NameResolution, NoCrashTest,

@@ -10,11 +10,14 @@ import (
 )
 
 // Bind returns a copy of the recipe whose zero fields are taken from the variable, or else from
-// its [Defaults]. The copy is valid even with an error.
-func Bind[R any](inv *inventory.Inventory, variable string, recipe R) (R, error) {
+// its [Defaults]. The copy is valid even with an error. Warn gets labeled warnings.
+func Bind[R any](inv *inventory.Inventory, variable string, recipe R, warn func(string)) (R, error) {
 	made := copyOf(Defaults(recipe))
 	err := inv.Parameters(variable, made.Addr().Interface())
 	overlay(made, copyOf(recipe))
+	if err == nil {
+		warnOfDerived(inv, variable, recipe, made, warn)
+	}
 	return like(recipe, made), err
 }
 

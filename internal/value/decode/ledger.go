@@ -56,11 +56,23 @@ func (l *Ledger) SetToZero(of reflect.Type, key string) bool {
 	return l.zeros[fieldID{of, key}]
 }
 
-// Hook gives hrun the ledger of an exported type that embeds it, without adding to that type's API.
-type Hook struct{ ledger *Ledger }
+// Hook gives hrun the ledger and the warnings of an exported type that embeds it, without adding to that type's API.
+type Hook struct {
+	ledger *Ledger
+	warn   func(string)
+}
 
-// NewHook returns a hook for the ledger.
-func NewHook(l *Ledger) Hook { return Hook{l} }
+// NewHook returns a hook for the ledger, and for a function that takes warnings or is nil.
+func NewHook(l *Ledger, warn func(string)) Hook { return Hook{l, warn} }
+
+func (h Hook) hookedWarn(labeled string) {
+	if h.warn != nil {
+		h.warn(labeled)
+	}
+}
+
+// WarnOf returns the function that takes the warnings of a value that embeds a [Hook].
+func WarnOf(v interface{ hookedWarn(string) }) func(string) { return v.hookedWarn }
 
 func (h Hook) hookedLedger() *Ledger { return h.ledger }
 
