@@ -58,7 +58,14 @@ func (h *hosts) Report(e report.Event) {
 	if misuse, ok := errors.AsType[misuseError](e.Err); ok && h.misuse == nil {
 		h.misuse = misuse
 	}
-	h.story.add(e)
+	f := h.failureOf(simulation.Task{Owner: e.Host, Name: e.Task, ID: e.ID})
+	if f != nil && (e.Result == report.Failed || e.Result == report.Rescued) {
+		f.id = e.ID // it may have failed before it could be applied
+	}
+	// A simulated host has no files to forecast, so any repeat would wait for the changes before it.
+	if e.Result != report.Waiting || !h.world.repeats()[[3]string{e.Stage, e.Host, e.ID}] {
+		h.story.add(e)
+	}
 	if differs(e) {
 		h.differed.add(e)
 	}
@@ -75,13 +82,22 @@ func (h *hosts) Exists(host string) bool {
 }
 
 func (h *hosts) Probe(t simulation.Task) (string, error) {
+	output, err := h.printed(t)
+	if err != nil || h.failureOf(t) == nil {
+		return output, err
+	}
+	return h.failProbe(t, output)
+}
+
+// printed returns what the task's probe prints, unless it fails.
+func (h *hosts) printed(t simulation.Task) (string, error) {
 	where, key := probeAt(t.Host, t.Task.Probe()), [2]string{t.Owner, t.Name}
 	if text, ok := h.world.unplaced[key]; ok {
 		h.memory.set(where, text)
 		h.world.set(where, text) // a check has its own copy
 		delete(h.world.unplaced, key)
 	}
-	if output, known := h.memory.get(where, t.Task.String()); known && !h.breaksWait(t, output) {
+	if output, known := h.memory.get(where, t.Task.String()); known {
 		return output, nil
 	}
 	sampler, ok := t.Task.(tasks.Sampler)
@@ -93,21 +109,10 @@ func (h *hosts) Probe(t simulation.Task) (string, error) {
 	return before, nil
 }
 
-// breaksWait reports whether the task is a wait that has yet to fail, although its condition holds.
-func (h *hosts) breaksWait(t simulation.Task, output string) bool {
-	f, fails := h.world.fails[[2]string{t.Owner, t.Name}]
-	_, samples := t.Task.(tasks.Sampler)
-	if h.check || !fails || f.id != "" || !samples {
-		return false
-	}
-	c, err := t.Task.Plan(output)
-	return err == nil && c.Waits && c.Empty()
-}
-
 func (h *hosts) Apply(t simulation.Task, c tasks.Change, notify []*recipes.Handler) error {
 	where, key := probeAt(t.Host, t.Task.Probe()), [2]string{t.Owner, t.Name}
-	if f, fails := h.world.fails[key]; fails && (f.id == "" || f.id == t.ID) {
-		h.world.fails[key] = failing{f.left, t.ID}
+	if f := h.failureOf(t); f != nil {
+		f.id = t.ID
 		if f.left != nil {
 			h.Notify(t.Host, notify)
 			h.memory.set(where, *f.left)
@@ -194,6 +199,12 @@ func (h *hosts) Rank(host string, script sh.Script) string {
 const assumed = "\x00"
 
 func (h *hosts) Assume(stage, host string, probable tasks.Change, err error) (tasks.Change, error) {
+	if failed, ok := errors.AsType[probeError](err); ok {
+		if h.failureOf(failed.task) == nil { // it was probed together with a namesake, which has taken the failure
+			return tasks.Change{}, nil
+		}
+		return probable, err
+	}
 	stages := h.differed.stages
 	elsewhere := len(stages) > 1 || len(stages) == 1 && stages[stage] == nil
 	changed := h.world.cured || elsewhere || stages[stage][host]

@@ -52,6 +52,23 @@ func workOf(play *recipes.Play) map[[2]string][]place {
 	return work
 }
 
+// repeatsOf returns the steps that only verify an earlier one again, by stage, host and ID.
+func repeatsOf(play *recipes.Play) map[[3]string]bool {
+	repeats := map[[3]string]bool{}
+	for _, stage := range play.Stages {
+		for _, seg := range program.Unwrap(stage.Handle()) {
+			for host, part := range seg.Parts {
+				for s := range stepsOf(part) {
+					if s.Repeat {
+						repeats[[3]string{stage.Name, host, s.ID}] = true
+					}
+				}
+			}
+		}
+	}
+	return repeats
+}
+
 // partsOf yields the parts of a play in order, each with its host.
 func partsOf(play *recipes.Play) iter.Seq2[string, *program.Part] {
 	return func(yield func(string, *program.Part) bool) {

@@ -14,7 +14,7 @@ import (
 // diffs. It is empty if there is nothing to do.
 //
 // As in check mode, a task that cannot be planned before others are applied is
-// "waiting". Previews are not run.
+// "waiting", unless [recipes.Host.Do] only repeats it. Previews are not run.
 func (w *World) Check() string {
 	w.t.Helper()
 	return w.run(&hosts{world: w, memory: w.memory.clone(), check: true})
@@ -31,12 +31,7 @@ func (w *World) Apply() string {
 	w.t.Helper()
 	h := &hosts{world: w, memory: w.memory}
 	text := w.run(h)
-	for key, f := range w.fails {
-		if f.id == "" {
-			w.t.Fatalf("host %s: %s was to fail, but it is in sync or was not reached; the run was:\n%s", key[0], key[1], text)
-		}
-	}
-	clear(w.fails)
+	w.endFailures(text)
 	w.cured = w.cured || len(h.differed.hosts) > 0
 	for _, s := range w.play.Stages {
 		for _, rh := range s.Hosts {

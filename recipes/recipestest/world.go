@@ -26,6 +26,8 @@ type World struct {
 	play *recipes.Play                // as far as a run has built it
 	work func() map[[2]string][]place // by host and name; only tests that name a task need it
 
+	repeats func() map[[3]string]bool // see [repeatsOf]
+
 	rebuild program.Rebuild[*recipes.Play] // nil unless the play may depend on results
 	whole   bool                           // the first play has all stages, so later builds are only compared with it
 	begun   bool                           // the current run has got that play
@@ -44,17 +46,10 @@ type World struct {
 
 	memory
 	then  map[[2]string][]func()
-	fails map[[2]string]failing // in the next Apply
-	lived map[string]bool       // hosts that an Apply has been through
-	made  map[string]bool       // hosts that a stage has made, see recipes.Stage.Creates
-	cured bool                  // an Apply has changed something
-}
-
-// failing is an apply script that fails. left is the probe's output afterwards, if
-// known.
-type failing struct {
-	left *string
-	id   string // of the step that has failed; others of that name do not
+	fails map[[2]string]failures // in the next Apply
+	lived map[string]bool        // hosts that an Apply has been through
+	made  map[string]bool        // hosts that a stage has made, see recipes.Stage.Creates
+	cured bool                   // an Apply has changed something
 }
 
 // What the probe of "handler NAME" prints; see [World.Prints].
@@ -71,7 +66,7 @@ func Simulate(t testing.TB, play *recipes.Play) *World {
 		t: t, memory: newMemory(), matched: map[[2]string]bool{},
 		handlers: map[string][]program.Marker{}, dynamic: map[string]bool{}, interpreted: map[string]bool{},
 		outputs: map[[2]string]string{}, unplaced: map[[2]string]string{}, creators: map[string][]string{},
-		then: map[[2]string][]func(){}, fails: map[[2]string]failing{}, lived: map[string]bool{}, made: map[string]bool{},
+		then: map[[2]string][]func(){}, fails: map[[2]string]failures{}, lived: map[string]bool{}, made: map[string]bool{},
 	}
 	w.whole = len(play.Needs()) == 0
 	if !w.whole || len(program.OutlineOf(play.Context()).Setters) > 0 {
@@ -85,6 +80,7 @@ func Simulate(t testing.TB, play *recipes.Play) *World {
 func (w *World) adopt(play *recipes.Play) {
 	w.stages = append(w.stages, play.Stages...)
 	w.play, w.work = play, sync.OnceValue(func() map[[2]string][]place { return workOf(play) })
+	w.repeats = sync.OnceValue(func() map[[3]string]bool { return repeatsOf(play) })
 	for host, part := range partsOf(play) {
 		for s := range stepsOf(part) {
 			w.add(host, s, s.Marker != nil || slices.Contains(slices.Concat(part.Before, part.After, part.Gate), s))
@@ -249,22 +245,21 @@ func (w *World) Then(host, task string, f func()) {
 	w.then[key] = append(w.then[key], f)
 }
 
-// Fail makes the task fail in the next [World.Apply], without changing anything. Of
-// several tasks with that name, it fails the first one that is applied. A wait, such as a health
-// check, fails even if its condition has held so far. The test fails if that Apply has no such
-// task to apply.
+// Fail makes the task fail in the next [World.Apply], without changing anything. A task that
+// only waits, checks or reads fails even if it has succeeded so far; any other needs work to do.
+// Of several tasks with that name, each call fails one more, in the order of the run.
+//
+// The test fails if no Apply follows, or if that has no such task to fail.
 func (w *World) Fail(host, task string) {
 	w.t.Helper()
-	w.find(host, task)
-	w.fails[[2]string{host, task}] = failing{}
+	w.addFailure(host, task, &failure{})
 }
 
-// FailHalfway makes the task fail in the next [World.Apply], after a partial change
+// FailHalfway is like [World.Fail], but the task fails after a partial change
 // that makes its probe print the text.
 func (w *World) FailHalfway(host, task, text string) {
 	w.t.Helper()
-	w.find(host, task)
-	w.fails[[2]string{host, task}] = failing{left: &text}
+	w.addFailure(host, task, &failure{left: &text})
 }
 
 // Ranks sets what every [recipes.Rolling.Rank] prints on the host. The default is

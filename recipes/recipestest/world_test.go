@@ -143,3 +143,13 @@ func TestTasksThatShareAFile(t *testing.T) {
 		t.Error(left)
 	}
 }
+
+func TestRepeatedStateIsListedOnce(t *testing.T) {
+	conf := file.Content{Path: "/conf"}
+	world := recipestest.Simulate(t, alone(t, func(h *recipes.Host) { h.Do(conf, file.Directory{Path: "/other"}, conf) }))
+	for _, got := range []string{world.Check(), world.Apply()} {
+		if strings.Count(got, "file /conf") != 1 {
+			t.Error(got)
+		}
+	}
+}

@@ -121,7 +121,11 @@ func handlers(markers []program.Marker) (all []*recipes.Handler) {
 
 func (s *memorySession) probe(p session.Probe) session.Result {
 	output, err := s.hosts.Probe(s.task(p))
-	return session.Result{Kind: session.Probed, ID: p.ID, Stdout: output, Err: err}
+	r := session.Result{Kind: session.Probed, ID: p.ID, Stdout: output, Err: err}
+	if err != nil {
+		r.Status = 1
+	}
+	return r
 }
 
 func (s *memorySession) task(p session.Probe) Task {
