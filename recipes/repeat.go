@@ -108,25 +108,25 @@ func isFile(r effect.Resource) bool {
 	return slices.Contains([]effect.Kind{effect.Path, effect.Tree, effect.Mentioned, effect.Matching}, r.Kind)
 }
 
+// overlaps reports whether two resources may be the same. Any two paths may be, since the host can
+// have links that no task declares. But a directory is not one of the things in it.
 func overlaps(altered, read effect.Resource) bool {
 	all := altered.Name == "" || read.Name == ""
 	if !isFile(altered) || !isFile(read) {
 		return altered.Kind == read.Kind && (all || altered.Name == read.Name)
 	}
-	if read.Kind == effect.Matching {
-		read.Name = path.Dir(read.Name)
-	}
-	return all || isWithin(read.Name, altered.Name) || read.Kind != effect.Path && isWithin(altered.Name, read.Name)
+	return all || read.Kind != effect.Path || !isBelow(altered.Name, read.Name)
 }
 
-func isWithin(name, dir string) bool {
-	return strings.HasPrefix(path.Clean(name)+"/", strings.TrimSuffix(path.Clean(dir), "/")+"/")
+func isBelow(name, dir string) bool {
+	return strings.HasPrefix(path.Clean(name), path.Clean(dir)+"/")
 }
 
 // warnOfOverwrites finds a file that is written twice with nothing between that could use the first
-// version. [Host.Do] refuses that, but [Host.Task] is for sequences.
+// version. [Host.Do] refuses that, but [Host.Task] is for sequences, and a block has its own tasks.
 func (h *Host) warnOfOverwrites() {
-	if h.steps == 0 || h.play == nil {
+	inBlock := func(w Work) bool { return w.section.block != nil }
+	if h.play == nil || h.steps == 0 && !slices.ContainsFunc(h.Work, inBlock) {
 		return
 	}
 	last := map[string]int{}
@@ -135,20 +135,27 @@ func (h *Host) warnOfOverwrites() {
 		if o := w.options; !strings.HasPrefix(title, "file /") || o != nil && (o.on != nil || o.condition != "" || o.ignoreFailure) {
 			continue
 		}
+		if w.section.cleansUp() { // its purpose is to take a change back
+			continue
+		}
 		from, again := last[title]
 		last[title] = i
 		first := h.Work[from]
-		if !again || first.section != w.section || !reflect.DeepEqual(first.tags, w.tags) || reflect.DeepEqual(first.Task, w.Task) {
+		if !again || !reflect.DeepEqual(first.tags, w.tags) || reflect.DeepEqual(first.Task, w.Task) {
 			continue
 		}
-		if !slices.ContainsFunc(h.Work[from+1:i], Work.mayUseFiles) {
+		uses := func(between Work) bool { return between.mayUse(strings.TrimPrefix(title, "file ")) }
+		if !slices.ContainsFunc(h.Work[from+1:i], uses) {
 			text := fmt.Sprintf("%s: %s replaces what %s has just written, so every run changes it twice", w.caller.Short(), title, first.caller.Short())
 			h.play.Warn("%s", warning.OverwrittenFile.Label(text))
 		}
 	}
 }
 
-func (w Work) mayUseFiles() bool {
+// mayUse reports whether the work may use a file for more than editing it.
+func (w Work) mayUse(name string) bool {
 	e := w.effects()
-	return effect.Reading(e) != effect.Declared || effect.Altering(e, false) != effect.Declared
+	file := effect.Resource{Kind: effect.Path, Name: name}
+	isSource := slices.Contains(e.Reads, file) && !slices.Contains(e.Alters, file)
+	return isSource || effect.Reading(e) != effect.Declared || effect.Altering(e, false) != effect.Declared
 }

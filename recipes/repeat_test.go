@@ -29,9 +29,13 @@ func TestDoRepeatsWhatMayHaveChanged(t *testing.T) {
 		{healthy, recipes.Message{Name: "note"}, 1},
 		{running, script, 2},
 		{running, healthy, 1},
-		{running, conf, 1},
+		{running, conf, 2},
 		{conf, file.Absent{Path: "/srv/app"}, 2},
-		{conf, file.Content{Path: "/srv/app/conf2"}, 1},
+		{conf, file.Absent{Path: "/srv/link/conf"}, 2},
+		{conf, file.Line{Path: "/srv/app/link", Line: "more"}, 2},
+		{file.Directory{Path: "/srv/app"}, file.Absent{Path: "/link/app"}, 2},
+		{file.Directory{Path: "/srv/app"}, file.Absent{Path: "/srv/app"}, 2},
+		{packages.Set{Names: []string{"curl"}}, conf, 1},
 		{file.Absent{Path: "/srv/app"}, conf, 2},
 		{file.Directory{Path: "/srv/app"}, conf, 1},
 		{packages.Set{Names: []string{"curl"}}, running, 1},
@@ -73,6 +77,54 @@ func TestTwoContentsWarnUnlessTheFirstIsUsed(t *testing.T) {
 		}))
 		if got := strings.Join(s.Play().Warnings, ""); strings.Contains(got, "file /conf replaces what recipes/repeat_test.go:") != warns {
 			t.Errorf("around %s: %q", between, got)
+		}
+	}
+}
+
+func does(ts ...tasks.Task) recipes.RoleFunc {
+	return func(h *recipes.Host) error {
+		h.Do(ts...)
+		return nil
+	}
+}
+
+func TestBlockHasItsOwnScripts(t *testing.T) {
+	seed := command.Run{Name: "seed", Script: "true"}
+	s := recipes.Must(build(t, func(h *recipes.Host) {
+		h.Do(seed, seed)
+		h.Try(does(seed, seed))
+		h.Do(seed, seed)
+	}))
+	if got := len(s.Hosts[0].Work); got != 3 {
+		t.Errorf("the script runs %d times, want 3", got)
+	}
+}
+
+func TestTwoContentsAcrossABlock(t *testing.T) {
+	one, two := file.Content{Path: "/conf", Body: "one"}, file.Content{Path: "/conf", Body: "two"}
+	use := command.Run{Name: "use", Script: "true"}
+	for name, test := range map[string]struct {
+		before, after tasks.Task
+		block         func(h *recipes.Host)
+		warns         bool
+	}{
+		"into a block":    {one, use, func(h *recipes.Host) { h.Try(does(two)) }, true},
+		"out of a block":  {use, two, func(h *recipes.Host) { h.Try(does(one)) }, true},
+		"with a rollback": {use, two, func(h *recipes.Host) { h.Try(does(one)).Rollback(does(two)) }, true},
+		"the same":        {one, use, func(h *recipes.Host) { h.Try(does(one)) }, false},
+		"used":            {one, use, func(h *recipes.Host) { h.Try(does(use, two)) }, false},
+		"read":            {one, use, func(h *recipes.Host) { h.Try(does(file.Stat{Path: "/conf"}, two)) }, false},
+		"rescue":          {use, use, func(h *recipes.Host) { h.Try(does(one)).Rescue(does(two)) }, false},
+		"rollback":        {use, one, func(h *recipes.Host) { h.Try(does(one)).Rollback(does(two)) }, false},
+		"always":          {use, use, func(h *recipes.Host) { h.Try(does(one)).Always(does(two)) }, false},
+	} {
+		s := recipes.Must(build(t, func(h *recipes.Host) {
+			h.Do(test.before)
+			test.block(h)
+			h.Do(test.after)
+		}))
+		if got := strings.Join(s.Play().Warnings, ""); strings.Contains(got, "[overwritten-file]") != test.warns {
+			t.Errorf("%s: %q", name, got)
 		}
 	}
 }

@@ -60,6 +60,7 @@ func (h *Host) After(s Step, then func(h *Host, r Result) error) {
 		h.steps++
 		b := &branch{of: s, then: then, tags: h.tags, place: fmt.Sprintf("%s, task %d", h.place, h.steps), within: h.within}
 		b.caller = program.CallSite()
+		b.section = h.section
 		b.source = Work{Task: Message{Name: s.title}}
 		if source, ok := s.work(); ok {
 			b.source = source
@@ -100,6 +101,7 @@ type branch struct {
 	place, within string
 	source        Work // of the step
 	caller        program.Caller
+	section       section
 
 	effects   captured.Effects
 	setter    *program.Setter    // may be nil
@@ -114,6 +116,11 @@ type branch struct {
 	namesakes []*branch // see [Host.noteNamesakes]
 	keys      []string  // of all namesakes, in the first; see [Host.keysOf]
 	scope     string    // for [Host.arrange]; empty if its work stays as it is
+}
+
+// cleansUp is like [section.cleansUp], and includes the branches around this one.
+func (b *branch) cleansUp() bool {
+	return b != nil && (b.section.cleansUp() || b.outer.cleansUp())
 }
 
 // Result returns the result of a step of an earlier stage, on any host, or false if that
@@ -207,7 +214,9 @@ func (h *Host) expand(b *branch, r Result, stageTags []string) (work []Work, e p
 		h.AddError(fmt.Errorf("the fact %s is not known: ask for it outside After", p.asked.needs[0]))
 	}
 	h.nameConditions(b)
-	h.warnOfOverwrites()
+	if !b.cleansUp() {
+		h.warnOfOverwrites()
+	}
 	if b.scope != "" {
 		h.arrange(stepid.Of(b.scope, r.Changed, r.Skipped, r.Status, r.Stdout, r.Stderr).Sum())
 	}
