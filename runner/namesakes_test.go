@@ -78,6 +78,17 @@ func TestPendingWorkIsNotTakenByANamesake(t *testing.T) {
 				return nil
 			})
 		},
+		"with a common cause": func(l releases, h *recipes.Host, version string) {
+			common := h.Task(l.upload("common"))
+			upload := h.Task(l.upload(version))
+			h.Task(l.migrate(version)).IfChanged(common, upload)
+		},
+		"with a long script": func(l releases, h *recipes.Host, version string) {
+			upload := h.Task(l.upload(version))
+			migrate := l.migrate(version)
+			migrate.Script += sh.Script(strings.Repeat("\n# a comment", 2000))
+			h.Task(migrate).IfChanged(upload)
+		},
 		"beside another": func(l releases, h *recipes.Host, version string) {
 			addRelease(l, h, version)
 			other := h.Task(l.upload("other"))
@@ -126,6 +137,14 @@ func TestPendingWorkSurvivesOneEdit(t *testing.T) {
 		"of the script": func(l releases, h *recipes.Host, version string) {
 			upload := h.Task(l.upload("one"))
 			h.Task(l.migrate(version)).IfChanged(upload)
+		},
+		"that removes a cause": func(l releases, h *recipes.Host, version string) {
+			var causes []recipes.Step
+			if version == "one" {
+				causes = append(causes, h.Task(l.upload("faulty")))
+			}
+			causes = append(causes, h.Task(l.upload("sound")))
+			h.Task(l.migrate(version)).IfChanged(causes...)
 		},
 		"of the cause": func(l releases, h *recipes.Host, version string) {
 			upload := h.Task(l.upload(version))

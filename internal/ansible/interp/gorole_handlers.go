@@ -84,12 +84,11 @@ func (h handler) member() *stepid.Member {
 	return program.MemberOf(*m)
 }
 
-// disowns reports whether a note in the record of a condition is for another step, as of another release. The
-// record's origin does not count, since its notes may be from several steps.
+// disowns reports whether a note in the record of a condition is for another step, as of another release.
 func (h handler) disowns(line string) bool {
 	n, _ := parseNote(line)
 	member := h.member()
-	return member != nil && member.Disowns("", []string{n.Work})
+	return member != nil && member.Disowns([]string{n.Work})
 }
 
 // useName returns the name that the records of a role's conditions start with. A later use in the play gets

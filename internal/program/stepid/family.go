@@ -46,7 +46,7 @@ type Member struct {
 const (
 	keyLength  = 8                     // hex digits of each part
 	noteFormat = "namesake 1 %d %d %s" // with its version: the position, the number of members, and the others' keys
-	workFormat = "work 1 %s %s"        // with its version: the keys of the causes and of the task
+	workPrefix = "work 1 "             // with its version; the keys of the task and of each cause follow
 )
 
 var (
@@ -143,7 +143,12 @@ func wordKeys(members []*Member) map[*Member][]string {
 // plainWords leaves out what may be random, or the hash of a secret. Numbers come last, since they may
 // only count the turns of a loop.
 func (m *Member) plainWords() []string {
-	c := Content{Texts: m.plainTexts(m.Content)}
+	var c Content
+	for _, text := range m.Content.Texts {
+		if len(text) <= longText {
+			c.Texts = append(c.Texts, m.Hide(text))
+		}
+	}
 	var names, numbers []string
 	for _, w := range c.Timeless().words() {
 		switch {
@@ -155,16 +160,6 @@ func (m *Member) plainWords() []string {
 		}
 	}
 	return append(names, numbers...)
-}
-
-// plainTexts returns the short texts, without secrets.
-func (m *Member) plainTexts(c Content) (texts []string) {
-	for _, text := range c.Texts {
-		if len(text) <= longText {
-			texts = append(texts, m.Hide(text))
-		}
-	}
-	return texts
 }
 
 // Name returns that of the member's marker.
@@ -201,26 +196,48 @@ func (m *Member) Notes() []string {
 }
 
 // WorkNote returns the one of those that [Member.Disowns] reads.
-func (m *Member) WorkNote() string { return fmt.Sprintf(workFormat, m.cause, m.taskKey()) }
+func (m *Member) WorkNote() string {
+	return workPrefix + m.taskKey() + " " + strings.Join(m.causeKeys(), " ")
+}
 
-func (m *Member) taskKey() string { return short(m.plainTexts(m.Task)...) }
+func (m *Member) taskKey() string {
+	var texts []string
+	for _, text := range m.Task.Texts {
+		texts = append(texts, m.Hide(text))
+	}
+	return short(texts...)
+}
 
-// Disowns reports whether a marker is that of another step, as of another release or recipe: both its causes and
-// its task differ from the member's. A marker of an earlier version of hrun does not say that.
-func (m *Member) Disowns(origin string, notes []string) bool {
+func (m *Member) causeKeys() (keys []string) {
+	for _, title := range m.Causes {
+		keys = append(keys, short(title))
+	}
+	slices.Sort(keys)
+	return keys
+}
+
+// Disowns reports whether a marker is that of another step, as of another release or recipe: it has another task, and
+// a cause that the member has replaced. Causes that are only added or removed are an edit. A marker of an earlier
+// version of hrun has no such note, and is never disowned.
+func (m *Member) Disowns(notes []string) bool {
 	noted := false
 	for _, note := range notes {
-		var cause, task string
-		_, err := fmt.Sscanf(note, workFormat, &cause, &task)
-		if err != nil {
+		rest, isWork := strings.CutPrefix(note, workPrefix)
+		if !isWork {
 			continue
 		}
-		if cause == m.cause || task == m.taskKey() {
+		task, list, _ := strings.Cut(rest, " ")
+		causes, own := strings.Fields(list), m.causeKeys()
+		if task == m.taskKey() || containsAll(causes, own) || containsAll(own, causes) {
 			return false
 		}
 		noted = true
 	}
-	return noted && !slices.Contains(m.Causes, origin)
+	return noted
+}
+
+func containsAll(list, wanted []string) bool {
+	return !slices.ContainsFunc(wanted, func(key string) bool { return !slices.Contains(list, key) })
 }
 
 func (m *Member) number() uint32 { return crc32.ChecksumIEEE([]byte(m.cause + m.own)) }
@@ -233,7 +250,7 @@ func (m *Member) others() string { return fmt.Sprintf("%08x", m.family.total-m.n
 func (m *Member) Inherits(name, origin string, notes []string) bool {
 	f := m.family
 	suffix, related := strings.CutPrefix(name, f.Name)
-	if !related || suffix != "" && f.All[name] != nil || f.markers[name] || m.Disowns(origin, notes) {
+	if !related || suffix != "" && f.All[name] != nil || f.markers[name] || m.Disowns(notes) {
 		return false
 	}
 	caused := only(f.Members, func(m *Member) bool { return slices.Contains(m.Causes, origin) })

@@ -80,15 +80,6 @@ func (v Values) lines() map[[2]string]bool {
 // OutsideLinesOf returns the values that FromLinesOf leaves out.
 func (v Values) OutsideLinesOf(other Values) Values { return v.Without(v.FromLinesOf(other)) }
 
-// Hosts returns those of the steps, in any order.
-func (v Values) Hosts() []string {
-	hosts := map[string]bool{}
-	for key := range v {
-		hosts[key.host] = true
-	}
-	return slices.Collect(maps.Keys(hosts))
-}
-
 // Step describes one of the steps. There must be one.
 func (v Values) Step() string { return slices.Min(slices.Collect(maps.Values(v))) }
 
