@@ -4,6 +4,7 @@ import (
 	"errors"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -16,6 +17,8 @@ type guard struct {
 	ReleasesDir string
 
 	test sh.Script `definition:"-"` // it has a digest of the secrets
+
+	binary, directory string `definition:"-" digest:"-"` // on the control node
 }
 
 // guard also accepts the history that this run will write, which a killed run may just have written.
@@ -25,8 +28,17 @@ func (r rollout) guard(history []string) guard {
 	if r.Release == "" {
 		test += " && d=" + sh.Word(r.dir(r.to.name)) + " && " + sh.Group(`[ ! -e "$d`+secretsFile+`" ] || `+r.hasSecrets())
 	}
-	return guard{Service: r.Name, HistoryFile: r.historyFile(), ReleasesDir: r.releasesDir(), test: test}
+	g := guard{Service: r.Name, HistoryFile: r.historyFile(), ReleasesDir: r.releasesDir(), test: test}
+	if r.Release == "" {
+		g.binary, g.directory = r.Binary, r.Directory
+	}
+	return g
 }
+
+var _ localuse.Sender = guard{}
+
+// LocalPaths keeps a release from being shipped after its build has failed.
+func (g guard) LocalPaths() []string { return []string{g.binary, g.directory} }
 
 func (g guard) String() string { return "releases of " + g.Service }
 

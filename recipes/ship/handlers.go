@@ -4,7 +4,9 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
@@ -31,14 +33,18 @@ func (s Service) flushOthers(h *recipes.Host) {
 	}
 }
 
-// owns reports whether a handler restarts or reloads the service, whatever its name.
+// owns reports whether a handler restarts or reloads the service, or is a script that names it.
 func (s Service) owns(hd *recipes.Handler) bool {
-	switch hd.Action {
+	_, action := program.UserOf(hd.Action)
+	switch action {
 	case systemd.Restart(s.Name), systemd.Restart(s.unitName()), systemd.Reload(s.Name), systemd.Reload(s.unitName()):
 		return true
 	}
-	return false
+	script, isScript := action.(command.Action)
+	return isScript && slices.Contains(word().FindAllString(script.Directory+" "+string(script.Script), -1), s.Name)
 }
+
+var word = lazyregexp.New(`[\w-]+`)
 
 // runsHandler reports whether the work is the handler's part of a flush.
 func runsHandler(w recipes.Work, hd *recipes.Handler) bool {

@@ -1,13 +1,19 @@
 package ship
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/recipestest"
+	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
@@ -57,5 +63,38 @@ func TestAnotherHandlerFailsBeforeTheSwitch(t *testing.T) {
 	world.Fail("a", "handler restart db (flushed early)")
 	if run := world.Apply(); !strings.Contains(run, "handler restart db") || strings.Contains(run, "unit file app.service") {
 		t.Errorf("the service was touched:\n%s", run)
+	}
+}
+
+func TestScriptThatNamesTheServiceWaitsForItsUnit(t *testing.T) {
+	for script, waits := range map[sh.Script]bool{
+		"systemctl try-restart app.service": true,
+		"/opt/app/current/app reindex":      true,
+		"systemctl restart app-db":          false,
+	} {
+		custom := recipes.RoleFunc(func(h *recipes.Host) error {
+			h.DoThen(file.Content{Path: "/etc/conf", Body: "new"}, h.Handler("custom", command.Action{Script: script}))
+			return nil
+		})
+		run := simulated(t, custom, named("app")).Apply()
+		before, _, _ := strings.Cut(run, "handler custom")
+		if strings.Contains(before, "unit file app.service") != waits {
+			t.Errorf("%s:\n%s", script, run)
+		}
+	}
+}
+
+func TestReleaseSaysWhichLocalFilesItSends(t *testing.T) {
+	dir := t.TempDir()
+	data := filepath.Join(dir, "data")
+	h := recipes.Must(hostWith("", app(func(s *Service) { s.Directory = dir })))
+	since := time.Now().Add(-time.Minute)
+	written := func() bool {
+		return slices.ContainsFunc(h.Work, func(w recipes.Work) bool { return localuse.WrittenSince(w.Task, since) })
+	}
+	before := written()
+	err := os.WriteFile(data, nil, 0o644)
+	if err != nil || before || !written() {
+		t.Errorf("written before: %v, and after: %v; error: %v", before, written(), err)
 	}
 }

@@ -5,7 +5,9 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
+	"path/filepath"
 	"sync"
 	"time"
 )
@@ -40,6 +42,19 @@ func (d *Digests) Changed(o Origin) bool {
 func WrittenSince(path string, since time.Time) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.Mode().IsRegular() && info.ModTime().After(since) && info.ModTime().Before(time.Now())
+}
+
+// AnyWrittenSince is like [WrittenSince], but also looks at all the files in a directory.
+func AnyWrittenSince(path string, since time.Time) bool {
+	written := WrittenSince(path, since)
+	if path == "" || written {
+		return written
+	}
+	_ = fs.WalkDir(os.DirFS(path), ".", func(name string, _ fs.DirEntry, _ error) error { // what cannot be read is not sent
+		written = written || WrittenSince(filepath.Join(path, name), since)
+		return nil
+	})
+	return written
 }
 
 func digest(path string) (string, error) {

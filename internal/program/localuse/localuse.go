@@ -124,9 +124,18 @@ func ReadAt(t tasks.Task) (first time.Time) {
 	return first
 }
 
-// WrittenSince reports whether a local file of an upload or a tree was written after a time, even with the same content.
+// Sender is a task whose role sends local files by other means than an upload or a tree that knows their paths.
+type Sender interface {
+	// LocalPaths returns those files and directories. Empty paths are ignored.
+	LocalPaths() []string
+}
+
+// WrittenSince reports whether a local file of an upload, a tree or a [Sender] was written after a time,
+// even with the same content.
 func WrittenSince(t tasks.Task, since time.Time) bool {
 	switch t := t.(type) {
+	case Sender:
+		return slices.ContainsFunc(t.LocalPaths(), func(path string) bool { return localfile.AnyWrittenSince(path, since) })
 	case file.Upload:
 		return localfile.WrittenSince(OriginOf(t).Path, since)
 	case file.Tree:
