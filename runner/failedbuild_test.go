@@ -1,6 +1,7 @@
 package runner_test
 
 import (
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"os"
@@ -123,6 +124,10 @@ func TestRunGoesOnAfterALocalFailure(t *testing.T) {
 		"that leaves the file alone": func(a *artifact, p *recipes.Play) error {
 			a.locally(p, "announce", a.run("cat dist/app >log; false"))
 			return a.ship(p)
+		},
+		"before a random value": func(a *artifact, p *recipes.Play) error {
+			a.locally(p, "announce", a.run("false"))
+			return a.onWeb(p, func(h *recipes.Host) { h.Do(file.Content{Path: a.dir + "/out/app", Body: "one " + rand.Text()}) })
 		},
 		"once the file is shipped": func(a *artifact, p *recipes.Play) error {
 			a.locally(p, "build", a.run("echo next >dist/app"))

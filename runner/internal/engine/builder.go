@@ -177,7 +177,7 @@ func (b *builder) afterStage(ctx context.Context, s *recipes.Stage) bool {
 	b.outdated, err = c.followLocalFiles(ctx)
 	b.dropReserve()
 	if err == nil {
-		c.stopAfterFailedMakers()
+		c.stopAfterFailedMakers(ctx)
 		err = b.settersAfterStage(ctx, len(c.changes) > 0)
 	}
 	b.endComparison()

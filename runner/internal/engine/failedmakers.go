@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"context"
 	"slices"
 	"time"
 
@@ -13,7 +14,7 @@ import (
 // A build that fails may leave its files incomplete or untested, and other hosts normally go on after a failure.
 //
 // Invariant: the run stops once the makers of local files have failed, if a later step is known to have one of those
-// files. A recipe that asks for a result in between decides that itself.
+// files. The stages after a result that the recipe asks for are its own decision.
 
 // madeFiles is what the run has done to this machine since the recipe last asked for a build.
 type madeFiles struct {
@@ -26,7 +27,7 @@ type madeFiles struct {
 func newMadeFiles() madeFiles { return madeFiles{since: time.Now(), makers: map[string]bool{}} }
 
 // stopAfterFailedMakers follows the comparison of a stage. One worker cannot stop a distributed run.
-func (c *comparison) stopAfterFailedMakers() {
+func (c *comparison) stopAfterFailedMakers(ctx context.Context) {
 	for _, l := range c.changes {
 		c.made.makers[l.Host] = c.made.makers[l.Host] || l.Auxiliary
 	}
@@ -34,12 +35,12 @@ func (c *comparison) stopAfterFailedMakers() {
 	if c.outdated {
 		c.made.values = c.made.values.With(c.later)
 	}
-	if c.run.fleet.Check() || c.run.engine.share != nil || !c.makersFailed() || !c.usesMadeFiles() {
+	if c.run.fleet.Check() || c.run.engine.share != nil || !c.makersFailed() || !c.usesMadeFiles(ctx) {
 		return
 	}
 	c.run.scheduler.Stop()
 	c.run.events.Warn(warning.StageFailed.Labelf("the run stops after stage %s, since later stages would send local files that may be incomplete; "+
-		"to stop after any failure there, set the stage's MaxFail to recipes.Hosts(0)", c.done[c.at].Name))
+		"another run may send them unless you set the stage's MaxFail to recipes.Hosts(0)", c.done[c.at].Name))
 }
 
 // makersFailed reports whether the control node has failed, or else all hosts that have changed it.
@@ -63,21 +64,45 @@ func (c *comparison) goesOn(host string) bool {
 }
 
 // usesMadeFiles reports whether a host that goes on has a later step with one of those files.
-func (c *comparison) usesMadeFiles() bool {
-	if awaitsFile(c.last) || c.outdated && slices.ContainsFunc(c.later.Hosts(), c.goesOn) {
-		return true
-	}
-	var later []stepid.Step
-	for at := c.at + 1; at < len(c.done); at++ {
-		later = append(later, stepsOf(c.last, at)...)
-	}
-	later = slices.DeleteFunc(later, func(s stepid.Step) bool { return !c.goesOn(s.Host) })
-	if len(c.made.values.OnLines(later)) > 0 {
+func (c *comparison) usesMadeFiles(ctx context.Context) bool {
+	if awaitsFile(c.last) {
 		return true
 	}
 	renewsLateWork := c.outdated && len(c.later) == 0
-	return slices.ContainsFunc(later, func(s stepid.Step) bool {
+	hasFile := func(s stepid.Step) bool {
 		task, _ := s.FileUse.Task.(tasks.Task)
 		return localuse.WrittenSince(task, c.made.since) || c.made.lacked && maySend(s) || renewsLateWork && s.Late
-	})
+	}
+	for at := c.at + 1; at < len(c.done); at++ {
+		if slices.ContainsFunc(c.ofWorkingHosts(stepsOf(c.last, at)), hasFile) {
+			return true
+		}
+	}
+	return c.hasMadeValues(ctx)
+}
+
+// hasMadeValues reports whether every new build has one of the changed values, unlike a time or a random value.
+func (c *comparison) hasMadeValues(ctx context.Context) bool {
+	lasting := c.made.values
+	if len(lasting) == 0 {
+		return false
+	}
+	defer c.collected.Revert()
+	for range stepid.Confirmations(ctx) {
+		again, err := c.sideBuild()
+		if err != nil {
+			break
+		}
+		values := stepid.Values{}
+		values.Add(c.ofWorkingHosts(c.listOf(again).later), c.run.started)
+		lasting = lasting.Within(values)
+		if len(lasting) == 0 {
+			return false
+		}
+	}
+	return true
+}
+
+func (c *comparison) ofWorkingHosts(steps []stepid.Step) []stepid.Step {
+	return slices.DeleteFunc(slices.Clone(steps), func(s stepid.Step) bool { return !c.goesOn(s.Host) })
 }
