@@ -64,3 +64,16 @@ func TestMarkerFollowsItsTaskThroughEdits(t *testing.T) {
 		}
 	}
 }
+
+// Hosts keep this note, so later releases must compute the same keys.
+func TestStoredNoteOfAMarker(t *testing.T) {
+	const stored = "work 1 48ddd458 513b6154"
+	m := markersOf(t, nil, "up ann")[0]
+	if got := program.Notes(m); got != stored+"\n" {
+		t.Errorf("the note is %q", got)
+	}
+	record := program.Record{Name: m.Name, Notes: []string{stored}}
+	if program.IsOfNamesake(m, record) {
+		t.Error("the task disowns its own marker")
+	}
+}

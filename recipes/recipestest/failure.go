@@ -31,7 +31,7 @@ func (w *World) addFailure(host, task string, f *failure) {
 	w.t.Helper()
 	key := [2]string{host, task}
 	found := w.find(host, task)
-	if len(found) == 1 && !w.dynamic[host] && w.rebuild == nil { // there is no other task for a second call to mean
+	if len(found) == 1 && !w.dynamic[host] && w.rebuild == nil { // a second call can only mean the same task
 		delete(w.fails, key)
 	}
 	w.fails[key] = append(w.fails[key], f)

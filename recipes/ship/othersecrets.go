@@ -12,7 +12,7 @@ import (
 // unit's log, which may have lines of any release: the one that has just stopped, or the one that the
 // host goes back to.
 //
-// The survey does not read them, because saved plans hold facts.
+// They are not read as a fact, because saved plans hold facts.
 func (s Service) concealReleases(host inventory.Host) recipes.Deferred {
 	return recipes.Deferred{
 		Name: "secrets of the releases of " + s.Name,

@@ -195,7 +195,7 @@ func (m *Member) Notes() []string {
 	return append(notes, fmt.Sprintf(noteFormat, slices.Index(f.Members, m), len(f.Members), m.others()))
 }
 
-// WorkNote returns the one of those that [Member.Disowns] reads.
+// WorkNote returns the line of the marker that identifies its task and causes, for [Member.Disowns].
 func (m *Member) WorkNote() string {
 	return workPrefix + m.taskKey() + " " + strings.Join(m.causeKeys(), " ")
 }
