@@ -74,6 +74,10 @@ func (l *lowering) part(of *part) *program.Part {
 	p := &program.Part{Work: l.steps(of.Work), End: l.steps(of.Passed)}
 	if r := of.Rolling; r != nil {
 		p.Rank, p.Batches, p.MaxFail = r.Rank, r.batches(), r.MaxFail
+		p.Caller = l.host.rollingAt
+		if p.Caller == 0 && len(p.Work) > 0 {
+			p.Caller = p.Work[0].Caller
+		}
 	}
 	for _, end := range p.End {
 		around := l.below(end)

@@ -66,6 +66,7 @@ func (h *Host) RollingUpdate(r *Rolling) {
 		h.AddError(fmt.Errorf("the host is in two different rolling updates, %q and %q", h.Rolling.Name, r.Name))
 	}
 	h.Rolling = r
+	h.rollingAt = program.CallSite()
 }
 
 // equal ignores the Make of deferred tasks, because no two functions are equal.

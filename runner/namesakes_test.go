@@ -8,6 +8,7 @@ import (
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -162,6 +163,126 @@ func TestPendingWorkSurvivesOneEdit(t *testing.T) {
 				t.Fatal(err)
 			}
 			l.deploy("two")
+			l.expectMigrations("two")
+			l.expectNothingPending()
+		})
+	}
+}
+
+func (l releases) migration(version string) command.Action {
+	return command.Action{Script: l.migrate(version).Script}
+}
+
+func addHandler(l releases, h *recipes.Host, version string) {
+	h.DoThen(l.upload(version), h.Handler("migrate", l.migration(version)))
+}
+
+func addUpdate(l releases, h *recipes.Host, version string) {
+	h.RollingUpdate(&recipes.Rolling{Name: "deploy", After: []tasks.Task{l.migrate(version)}})
+	h.Do(l.upload(version))
+}
+
+func TestPendingHandlerOutlastsANamesake(t *testing.T) {
+	t.Parallel()
+	for name, add := range map[string]func(releases, *recipes.Host, string){
+		"plain":          addHandler,
+		"rolling update": addUpdate,
+		"flushed": func(l releases, h *recipes.Host, version string) {
+			addHandler(l, h, version)
+			h.Flush()
+		},
+		"rolling handler": func(l releases, h *recipes.Host, version string) {
+			addHandler(l, h, version)
+			h.Handlers[0].Rolling = &recipes.Rolling{Name: "deploy", After: []tasks.Task{command.Run{Name: "undrain", Script: "true"}}}
+		},
+		"delegated cause": func(l releases, h *recipes.Host, version string) {
+			h.Task(l.upload(version)).On(l.host[1]).Notify(h.Handler("migrate", l.migration(version)))
+		},
+		"with a common cause": func(l releases, h *recipes.Host, version string) {
+			h.DoThen(l.upload("common"), h.Handler("migrate", l.migration(version)))
+			addHandler(l, h, version)
+		},
+		"in After": func(l releases, h *recipes.Host, version string) {
+			migrate := h.Handler("migrate", l.migration(version))
+			h.After(h.Task(l.upload("before "+version)), func(h *recipes.Host, _ recipes.Result) error {
+				h.DoThen(l.upload(version), migrate)
+				return nil
+			})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			l := releases{newLab(t, "a", "b"), add}
+			l.failToDeploy("one")
+			l.failToDeploy("two")
+			for range 2 {
+				warnings := fmt.Sprint(l.deploy("three").Warnings)
+				if strings.Count(warnings, "stays pending") != 2 || strings.Count(warnings, "for a change of") != 1 {
+					t.Errorf("the warnings are %q", warnings)
+				}
+				l.expectMigrations("three")
+			}
+			l.expectInSync("three", true)
+			l.expectInSync("one", false)
+			l.failToDeploy("one")
+			l.viaFile(runner.Options{}, l.recipe("two"))
+			for range 2 {
+				l.deploy("one")
+				l.deploy("two")
+				l.expectMigrations("three two one")
+			}
+			l.expectNothingPending()
+		})
+	}
+}
+
+func (l releases) expectInSync(version string, want bool) {
+	l.t.Helper()
+	counts := recipes.Must(l.client(runner.Options{}).Check(l.t.Context(), l.recipe(version))).Hosts["a"]
+	if inSync := counts.Planned+counts.Waiting+counts.Unchecked == 0; inSync != want {
+		l.t.Errorf("the check of %s has the counts %+v", version, counts)
+	}
+}
+
+// The failed handler may have left the service down, so the earlier release must run its own.
+func TestNamesakeRunsAndLaterHandlersFollow(t *testing.T) {
+	t.Parallel()
+	l := releases{newLab(t, "a"), func(l releases, h *recipes.Host, version string) {
+		h.DoThen(l.upload(version), h.Handler("migrate", l.migration(version)), h.Handler("start", l.migration("start")))
+	}}
+	l.deploy("one")
+	l.failToDeploy("two")
+	l.deploy("one")
+	l.deploy("two")
+	l.expectMigrations("one start one start two start")
+	l.expectNothingPending()
+}
+
+func TestPendingHandlerSurvivesOneEdit(t *testing.T) {
+	t.Parallel()
+	for edit, add := range map[string]func(releases, *recipes.Host, string){
+		"of the action": func(l releases, h *recipes.Host, version string) {
+			h.DoThen(l.upload("one"), h.Handler("migrate", l.migration(version)))
+		},
+		"of the cause": func(l releases, h *recipes.Host, version string) {
+			h.DoThen(l.upload(version), h.Handler("migrate", l.migration("two")))
+		},
+		"of After": func(l releases, h *recipes.Host, version string) {
+			h.RollingUpdate(&recipes.Rolling{Name: "deploy", After: []tasks.Task{l.migrate(version)}})
+			h.Do(l.upload("one"))
+		},
+		"of the release in the work and the gate": func(l releases, h *recipes.Host, version string) {
+			h.RollingUpdate(&recipes.Rolling{Name: "deploy", Gate: []tasks.Task{l.migrate(version)}})
+			h.Do(l.upload(version))
+		},
+	} {
+		t.Run(edit, func(t *testing.T) {
+			t.Parallel()
+			l := releases{newLab(t, "a"), add}
+			l.write("a", "locked-two", "")
+			l.failToDeploy("one")
+			l.remove("a", "locked-two")
+			l.expectText(fmt.Sprint(l.deploy("two").Warnings), "[]")
 			l.expectMigrations("two")
 			l.expectNothingPending()
 		})

@@ -85,6 +85,16 @@ func (c Caller) frame() runtime.Frame {
 // InHrun reports whether the place is in a built-in recipe, or unknown.
 func (c Caller) InHrun() bool { return c == 0 || IsOwn(c.frame().Function) }
 
+// Package returns the import path of the place's package, or "" if that is unknown.
+func (c Caller) Package() string {
+	if c == 0 {
+		return ""
+	}
+	dir, function := path.Split(c.frame().Function)
+	name, _, _ := strings.Cut(function, ".")
+	return dir + name
+}
+
 // Short is like [Caller.String], with only the last directory of the file.
 func (c Caller) Short() string {
 	dir, file := path.Split(c.String())

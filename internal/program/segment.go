@@ -39,6 +39,7 @@ type Part struct {
 	Rank                sh.Script
 	Batches             Batches
 	MaxFail             Limit
+	Caller              Caller // of Host.RollingUpdate, or of its first handler
 }
 
 // Batches says how many of all hosts a batch holds. Batches are counted from 0.

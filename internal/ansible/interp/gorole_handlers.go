@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/handlerid"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/tasks"
@@ -84,11 +85,34 @@ func (h handler) member() *stepid.Member {
 	return program.MemberOf(*m)
 }
 
-// disowns reports whether a note in the record of a condition is for another step, as of another release.
-func (h handler) disowns(line string) bool {
+// id returns that of a typed handler, or nil.
+func (h handler) id(w *walker) handlerid.ID {
+	code, inGo := h.task.Code.(*goStep)
+	if !inGo || h.task.Module != goTask {
+		return nil
+	}
+	return handlerid.OfHandler(*code.Marker, code.of.work.Steps, w.driver.Mask)
+}
+
+// workNote identifies a condition or a typed handler among its namesakes. It returns "" for other handlers.
+func (h handler) workNote(w *walker) string {
+	if member := h.member(); member != nil {
+		return member.WorkNote()
+	}
+	if id := h.id(w); id != nil {
+		return id.Note()
+	}
+	return ""
+}
+
+// disowns reports whether a line of the record is for such a namesake, as of another release.
+func (h handler) disowns(w *walker, line string) bool {
 	n, _ := parseNote(line)
-	member := h.member()
-	return member != nil && member.Disowns([]string{n.Work})
+	if member := h.member(); member != nil {
+		return member.Disowns([]string{n.Work})
+	}
+	id := h.id(w)
+	return id != nil && id.Disowns(n.Work)
 }
 
 // useName returns the name that the records of a role's conditions start with. A later use in the play gets

@@ -44,7 +44,7 @@ type note struct {
 
 	Repeatable []string `json:"repeatable,omitempty"`  // of Values; see [assignment.isRepeatable]
 	MaskedName string   `json:"masked_name,omitempty"` // see [handler.maskedName]
-	Work       string   `json:"work,omitempty"`        // only for a Go role's condition; see [handler.disowns]
+	Work       string   `json:"work,omitempty"`        // only in a Go role; see [handler.workNote]
 }
 
 func parseNote(line string) (n note, ok bool) {
@@ -57,7 +57,7 @@ func parseNote(line string) (n note, ok bool) {
 // notification is this run's part of a record.
 type notification struct {
 	name   string // of the record: the handler's marker, and a digest of its instance if it has one
-	note   note   // zero if the handler has no variables, and is not a Go role's condition
+	note   note   // zero if the handler has no variables, and is not in Go
 	varies bool   // the note has values that tasks have set
 }
 
@@ -78,11 +78,11 @@ func (w *walker) isSecret(text string) bool {
 
 // notification returns what a record has to say of the handler now. For assumed, see [handler.noteValues].
 func (h *handler) notification(w *walker, assumed *jinja.Dict) notification {
-	n := h.plainNotification()
+	n := h.plainNotification(w)
 	if len(h.reads(w).names) == 0 {
 		return n
 	}
-	n.note = note{Version: noteVersion, Instance: h.instance(w), MaskedName: h.maskedName(w)}
+	n.note = note{Version: noteVersion, Instance: h.instance(w), MaskedName: h.maskedName(w), Work: n.note.Work}
 	if len(n.note.Instance) > 0 || n.note.MaskedName != "" {
 		n.name += instanceMark + memento.Digest(fmt.Sprint(n.note.Instance) + n.note.MaskedName)[:6]
 	}
@@ -91,11 +91,10 @@ func (h *handler) notification(w *walker, assumed *jinja.Dict) notification {
 }
 
 // plainNotification is that of a handler without variables, such as a Go role's condition.
-func (h *handler) plainNotification() notification {
+func (h *handler) plainNotification(w *walker) notification {
 	n := notification{name: h.marker}
-	member := h.member()
-	if member != nil {
-		n.note = note{Version: noteVersion, Work: member.WorkNote()}
+	if work := h.workNote(w); work != "" {
+		n.note = note{Version: noteVersion, Work: work}
 	}
 	return n
 }

@@ -122,7 +122,7 @@ func (nf *notifier) notification(c *call, i int) notification {
 	}
 	h := &c.handlers[i]
 	if !c.isCertain() || len(h.reads(c.walker).names) == 0 {
-		return h.plainNotification()
+		return h.plainNotification(c.walker)
 	}
 	var registered *jinja.Dict
 	if r := c.task.Register; r != nil && r.Kind != value.Mapping {

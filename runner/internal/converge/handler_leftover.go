@@ -1,6 +1,7 @@
 package converge
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -8,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/handlerid"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -90,7 +92,7 @@ func (f *Fleet) WarnOfLeftovers() {
 			m, ok := program.MarkerOf(name)
 			switch {
 			case ok && h.hasNamesakeOf(m):
-				causes[path] = h.handlers.leftover.origins[name].Task
+				causes[path] = h.handlers.unclaimed[name].Origin.Task
 			case ok && f.cfg.Check:
 				reportLeftover(h, m)
 			}
@@ -103,8 +105,11 @@ func (f *Fleet) WarnOfLeftovers() {
 		}
 		subject := strings.Join(hosts[path], ", ") + ": " + report.Event{Task: m.String()}.Title()
 		drop := f.cfg.Events.Audience.Setting("run: "+dropCommand(hosts[path], m, become[path]), "remove "+path)
-		if cause := causes[path]; cause != "" {
-			f.cfg.Events.Warn(warning.LeftoverHandler.Labelf("%s is pending from an earlier run, for a change of %q; this run's task of that name has another script and other causes, "+
+		if cause, hasNamesake := causes[path]; hasNamesake {
+			if cause != "" {
+				cause = fmt.Sprintf(", for a change of %q", cause)
+			}
+			f.cfg.Events.Warn(warning.LeftoverHandler.Labelf("%s is pending from an earlier run%s; this run's step of that name has another script and other causes, "+
 				"so it stays pending for the recipe or release that it belongs to; if that is obsolete, %s", subject, cause, drop))
 			continue
 		}
@@ -113,10 +118,14 @@ func (f *Fleet) WarnOfLeftovers() {
 	}
 }
 
-// hasNamesakeOf reports whether a condition of this run has the name of a marker, but disowns it. That is usually the
+// hasNamesakeOf reports whether a step of this run has the name of a marker, but disowns it. That is usually the
 // marker of a release that has been replaced, so it does not count against a check.
 func (h *Host) hasNamesakeOf(m program.Marker) bool {
 	left := h.handlers.unclaimed[m.File()]
+	if name, isCopy := handlerid.Original(left); isCopy {
+		d, declared := h.handlers.declared[name]
+		return declared && !slices.ContainsFunc(left.Notes, d.id().Owns)
+	}
 	return slices.ContainsFunc(h.Markers(), func(own program.Marker) bool { return program.IsOfNamesake(own, left) })
 }
 

@@ -113,19 +113,23 @@ func (d *driver) adopt(before, after []program.Notice) {
 // noteMarks accounts for the records that a call writes or removes, since they may be those of the
 // recipe's handlers.
 func (d *driver) noteMarks(pending bool, records []program.Record) {
-	h := d.host
 	if d.flow.call() == nil {
 		return
 	}
 	for _, r := range records {
-		if d.Check() {
-			set(&h.markers.pending, r.Name, pending)
-			continue
-		}
-		for _, it := range h.items {
-			if m := it.marker(); m != nil && m.Name == r.Name {
-				h.seen.drop(it)
-			}
+		d.host.noteMark(r.Name, pending)
+	}
+}
+
+// noteMark accounts for a marker that is written or removed outside the work of an item.
+func (h *Host) noteMark(name string, pending bool) {
+	if h.fleet.cfg.Check {
+		set(&h.markers.pending, name, pending)
+		return
+	}
+	for _, it := range h.items {
+		if m := it.marker(); m != nil && m.Name == name {
+			h.seen.drop(it)
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/handlerid"
 	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/event"
@@ -20,7 +21,7 @@ import (
 // each handler. It does no I/O.
 //
 // A marker is a file in the state directory of an account, and a flow may work in several accounts.
-// All maps are keyed by [program.Marker.File].
+// The maps are keyed by [program.Marker.File], except for declared.
 type pendingHandlers struct {
 	host   string
 	events *event.Emitter
@@ -34,6 +35,9 @@ type pendingHandlers struct {
 	uncertain map[string]bool             // markers that a failed change may or may not have left
 	cleared   map[string]bool             // markers whose handler a recipe has run
 	removed   map[string]bool             // markers that [pendingHandlers.removalAfter] has removed
+
+	declared  map[string]declaration // by name, in the stages that have begun
+	unmatched []string               // those of the current stage, until [Host.matchNamesakes] has seen them
 }
 
 // has reports whether an account is known to have a marker.
@@ -117,6 +121,18 @@ func (p *pendingHandlers) addLeftover(in inventory.Host, l leftover) {
 	p.leftover = l
 }
 
+// addRecord takes in a marker that this run has written for an earlier one.
+func (p *pendingHandlers) addRecord(in inventory.Host, r program.Record) {
+	file := r.Marker().File()
+	p.add(in, r.Marker())
+	if _, known := p.unclaimed[file]; known {
+		return
+	}
+	r.Path = p.leftover.path + "/" + file
+	p.unclaimed[file] = r
+	p.leftover.files = append(p.leftover.files, file)
+}
+
 // noteListed notes that the markers of an account are known.
 func (p *pendingHandlers) noteListed(in inventory.Host) {
 	if !hasAccount(p.listed, in) {
@@ -130,7 +146,9 @@ func (p *pendingHandlers) claimAll(belongs func(program.Record) bool) (claimed [
 		return nil
 	}
 	for _, file := range slices.Sorted(maps.Keys(p.unclaimed)) {
-		if r := p.unclaimed[file]; belongs(r) {
+		r := p.unclaimed[file]
+		r.Notes = slices.DeleteFunc(slices.Clone(r.Notes), handlerid.IsNote) // those are not the flow's
+		if belongs(r) {
 			r.Drop = p.howToDrop(r)
 			claimed = append(claimed, r)
 			p.claim(file)
@@ -198,9 +216,13 @@ func (p *pendingHandlers) toWrite(markers []program.Marker) []program.Marker {
 			Task:   p.events.Mask.Text(m.Origin.Task),
 			Source: reporttext.Source(m.Origin.Source),
 		}
-		markers[i] = program.WithNotes(m, p.unclaimed[m.File()].Notes)
+		markers[i] = p.withNotes(m)
 	}
 	return markers
+}
+
+func (p *pendingHandlers) withNotes(m program.Marker) program.Marker {
+	return program.WithNotes(p.withID(m), p.unclaimed[m.File()].Notes)
 }
 
 // labelLeftover says in an event that its task is done for the record of an earlier run, which may be nil.

@@ -23,6 +23,10 @@ func (h *Host) observe(ctx context.Context, wanted []*item) error {
 // also probes the later items. A host's first one carries the probes of all its later work,
 // so that a run with nothing to do needs no second one.
 func (h *Host) observeAhead(ctx context.Context, wanted, later []*item) (probed bool, err error) {
+	err = h.matchNamesakes(ctx)
+	if err != nil {
+		return false, err
+	}
 	now := h.seen.now()
 	first := h.seen.prime()
 	due := h.unobserved(wanted, later, first && !h.fleet.cfg.NoLookahead)
@@ -70,7 +74,7 @@ func (h *Host) observeAhead(ctx context.Context, wanted, later []*item) (probed 
 	if first && err == nil {
 		h.handlers.leftover.dir.boot = h.session.Status().BootID
 		changed := h.matchAllMarkers()
-		if changed && timeout == nil {
+		if (changed || h.needsMatch()) && timeout == nil {
 			_, err = h.observeAhead(ctx, wanted, later)
 		}
 	}

@@ -250,7 +250,7 @@ func (it *item) place() string { return cmp.Or(it.step.Where().Place, it.step.Ca
 
 func (it *item) notifiedMarkers() (markers []hostrecord.Marker) {
 	for _, m := range it.notify {
-		markers = append(markers, hostrecord.Marker{File: m.File(), Notes: program.Notes(m)})
+		markers = append(markers, hostrecord.Marker{File: m.File(), Notes: program.Notes(it.owner.handlers.withID(m))})
 	}
 	return markers
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // Part is what one host does in one segment of a stage (see [program.Segment]): the
@@ -15,12 +14,12 @@ type Part struct {
 	Host  *Host
 	Stage string
 
-	work []*item
+	steps program.Part
+	work  []*item
 
 	// Only in a rolling update:
 	before, after, gate []*item
 	marker              []*item // at most one handler, pending until the gate has passed
-	rank                sh.Script
 }
 
 // Add gives the host more work. All stages are added before the first one runs, so
@@ -29,7 +28,7 @@ type Part struct {
 func (h *Host) Add(stage string, of program.Part, standby bool) *Part {
 	add := func(steps []*program.Step, lazy bool) []*item { return h.add(steps, scope{stage: stage, lazy: lazy}) }
 	p := &Part{
-		Host: h, Stage: stage, rank: of.Rank,
+		Host: h, Stage: stage, steps: of,
 		before: add(of.Before, true), work: add(of.Work, standby), after: add(of.After, true),
 		gate: add(of.Gate, true), marker: add(of.End, standby),
 	}
@@ -61,6 +60,7 @@ func (p *Part) Delegates() (hosts []*Host) {
 
 // Run checks any part, or applies one that is not a rolling update.
 func (p *Part) Run(ctx context.Context) {
+	p.begin(ctx)
 	switch {
 	case p.Host.Outcome.absent != nil:
 		p.postpone()

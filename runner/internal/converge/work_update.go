@@ -33,6 +33,7 @@ func (p *Part) Update(ctx context.Context) *Update {
 	if p.Empty() {
 		return nil
 	}
+	p.begin(ctx)
 	u := &Update{host: p.Host, part: p}
 	u.host.attempt(ctx, p.first(), func() error {
 		if err := u.probe(ctx); err != nil || !u.due() {
@@ -151,10 +152,10 @@ func (u *Update) collectBranch(ctx context.Context, it *item) (complete bool, er
 }
 
 func (u *Update) askRank(ctx context.Context) error {
-	if u.part.rank == "" {
+	if u.part.steps.Rank == "" {
 		return nil
 	}
-	results, err := u.host.run(ctx, session.Script{Purpose: session.Rank, Body: u.part.rank, Timeout: u.host.fleet.cfg.TaskTimeout})
+	results, err := u.host.run(ctx, session.Script{Purpose: session.Rank, Body: u.part.steps.Rank, Timeout: u.host.fleet.cfg.TaskTimeout})
 	if err != nil {
 		return err
 	}

@@ -1,0 +1,73 @@
+package handlerid_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/handlerid"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// What hosts have stored for idOf("restart shop", "a", "b").
+const (
+	storedNote   = "handler 1 f07466cd 7dc2784f"
+	storedCopy   = "restart [6ea7cc0b]"
+	storedBeside = "beside 1 to-warm+up"
+)
+
+type action sh.Script
+
+func (a action) Do() sh.Script { return sh.Script(a) }
+func (action) Paid() sh.Script { return "" }
+
+func idOf(script action, causes ...string) handlerid.ID {
+	m := program.Marker{Name: "restart", Action: script}
+	stage := []*program.Step{{Title: "unrelated"}}
+	for _, title := range causes {
+		stage = append(stage, &program.Step{Title: title, Notify: []program.Marker{m}})
+	}
+	return handlerid.OfHandler(m, stage, strings.NewReplacer("secret-one", "***", "secret-two", "***").Replace)
+}
+
+func TestMatch(t *testing.T) {
+	shop, blog := idOf("restart shop", "a", "b"), idOf("restart blog", "a", "c")
+	marker := program.Record{Name: "restart", Notes: []string{storedNote}}
+	copied := program.Record{Name: storedCopy, Notes: []string{storedNote, storedBeside}}
+	type records = []program.Record
+	for rule, c := range map[string]struct {
+		left    records
+		restart handlerid.ID
+		want    string // set aside, restored and taken
+	}{
+		"its own marker stays":             {records{marker}, shop, "[] [] []"},
+		"also with a fixed script":         {records{marker}, idOf("fixed", "b", "a"), "[] [] []"},
+		"also with other causes":           {records{marker}, idOf("restart shop", "c"), "[] [] []"},
+		"one without a note goes by name":  {records{{Name: "restart"}}, blog, "[] [] []"},
+		"that of a namesake is copied":     {records{marker}, blog, "[" + storedCopy + "] [] []"},
+		"but only once":                    {records{marker, copied}, blog, "[] [] []"},
+		"the copy restores its neighbors":  {records{copied}, shop, "[] [restart warm up] [" + storedCopy + "]"},
+		"a stage without it leaves a copy": {records{marker, copied}, nil, "[] [] []"},
+	} {
+		changes := handlerid.Match(c.left, map[string]handlerid.ID{"restart": c.restart, "warm up": idOf("warm up")})
+		got := fmt.Sprint(names(changes.SetAside), names(changes.Restored), names(changes.Taken))
+		if got != c.want {
+			t.Errorf("%s: got %s, want %s", rule, got, c.want)
+		}
+	}
+}
+
+func names(records []program.Record) (all []string) {
+	for _, r := range records {
+		all = append(all, r.Name)
+	}
+	return all
+}
+
+func TestNoteDoesNotDependOnSecrets(t *testing.T) {
+	one, two := idOf("login secret-one", "file secret-one").Note(), idOf("login secret-two", "file secret-two").Note()
+	if one != two {
+		t.Errorf("the notes are %q and %q", one, two)
+	}
+}
