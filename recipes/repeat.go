@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/file"
 )
 
 // needsRepeat reports whether the work at an index is a state or a check that the work after it may have undone.
@@ -24,7 +25,7 @@ func (h *Host) needsRepeat(i int) bool {
 		return false
 	}
 	state := w.effects()
-	if slices.ContainsFunc(since, func(later Work) bool { return mayUndo(later.effects(), state) }) {
+	if slices.ContainsFunc(since, func(later Work) bool { return mayUndo(later.effects(), state) && !later.onlyFills(*w) }) {
 		return true
 	}
 	w.harmless += int32(len(since))
@@ -109,13 +110,34 @@ func isFile(r effect.Resource) bool {
 }
 
 // overlaps reports whether two resources may be the same. Any two paths may be, since the host can
-// have links that no task declares. But a directory is not one of the things in it.
+// have links that no task declares.
 func overlaps(altered, read effect.Resource) bool {
-	all := altered.Name == "" || read.Name == ""
-	if !isFile(altered) || !isFile(read) {
-		return altered.Kind == read.Kind && (all || altered.Name == read.Name)
+	if isFile(altered) && isFile(read) {
+		return true
 	}
-	return all || read.Kind != effect.Path || !isBelow(altered.Name, read.Name)
+	return altered.Kind == read.Kind && (altered.Name == "" || read.Name == "" || altered.Name == read.Name)
+}
+
+// onlyFills reports whether the work puts something into the directory of a state, and cannot change that
+// directory even through a link to it.
+func (w Work) onlyFills(state Work) bool {
+	dir, isDirectory := state.Task.(file.Directory)
+	if !isDirectory {
+		return false
+	}
+	switch t := w.Task.(type) {
+	case file.Directory:
+		return isBelow(t.Path, dir.Path) && t.Mode == dir.Mode && t.Owner == dir.Owner
+	case file.Content:
+		return isBelow(t.Path, dir.Path)
+	case file.Secret:
+		return isBelow(t.Path, dir.Path)
+	case file.Upload:
+		return isBelow(t.Path, dir.Path)
+	case file.Link:
+		return path.Dir(t.Path) == path.Clean(dir.Path)
+	}
+	return false
 }
 
 func isBelow(name, dir string) bool {
