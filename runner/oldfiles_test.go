@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/tasks"
@@ -126,6 +127,59 @@ func TestLocalFileThatALaterStageWritesBackIsSaved(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestLocalFileThatIsWrittenBackIndirectlyIsSaved(t *testing.T) {
+	for name, restore := range map[string]func(a *artifact, h *recipes.Host, text string){
+		"two steps": func(a *artifact, h *recipes.Host, text string) {
+			h.Do(file.Content{Path: a.dir + "/next", Body: text}, a.run("mv next config"))
+		},
+		"computed path": func(a *artifact, h *recipes.Host, text string) {
+			h.Do(a.run(sh.Cmd("printf", text) + ` >"$(echo gifnoc | tr gifnoc config)"`))
+		},
+		"handler": func(a *artifact, h *recipes.Host, text string) {
+			h.DoThen(a.run("true"), h.Handler("restore", command.Action{Script: sh.Cmd("printf", text) + " >" + sh.Word(a.dir+"/config")}))
+		},
+		"After": func(a *artifact, h *recipes.Host, text string) {
+			h.After(h.Task(a.run("true")), func(h *recipes.Host, _ recipes.Result) error {
+				h.Do(command.Run{Name: "restore", Directory: a.dir, Script: sh.Cmd("printf", text) + " >config"})
+				return nil
+			})
+		},
+		"file in After": func(a *artifact, h *recipes.Host, text string) {
+			h.After(h.Task(a.run("true")), func(h *recipes.Host, _ recipes.Result) error {
+				h.Do(file.Content{Path: a.dir + "/config", Body: text})
+				return nil
+			})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+				a.locally(p, "patch", a.run("echo patched >config"))
+				a.locally(p, "build", a.run("echo patched twice >config; touch -t 200001010000 config"))
+				text := a.read("config")
+				p.Stage("restore", []inventory.Host{recipes.ControlNode(p.Inventory)}, asRole(func(h *recipes.Host) { restore(a, h, text) }))
+				return nil
+			})
+			a.write("config", "original")
+			a.expectSaved("original")
+		})
+	}
+}
+
+func TestLocalFileThatIsMadeTwiceBeforeItsUse(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		a.locally(p, "build", a.run("echo new >config; touch -t 200001010000 config"))
+		a.locally(p, "build again", a.run("echo new >config"))
+		a.locally(p, "publish", file.Content{Path: a.dir + "/out/app", Body: a.read("config")})
+		return nil
+	})
+	a.write("config", "old")
+	a.write("out/app", "old")
+	recipes.Must(a.client.Apply(t.Context(), a))
+	a.expectFile("out/app", "new\n")
 }
 
 // expectSaved applies a recipe that writes its config back.

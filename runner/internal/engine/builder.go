@@ -72,6 +72,7 @@ type builder struct {
 func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *builder {
 	b := &builder{run: r, plainBuild: build, facts: recipes.Facts{}, answers: map[any]any{}, awaited: map[string]string{}, postponed: map[[2]string]bool{}}
 	b.writeBacks.found = map[string]localWrite{}
+	b.writeBacks.rewrites = map[string]*rewrite{}
 	b.made = newMadeFiles()
 	return b
 }

@@ -36,6 +36,7 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 		c.noteUncompared(c.stepsRun())
 	}
 	c.checkCaches()
+	c.noteRewrites()
 	c.collected.EndStage()
 	if len(c.changes) == 0 && c.late.changed == nil && !c.hasReplacedPair() {
 		c.finishOfStage()
@@ -77,6 +78,7 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	if outdated {
 		c.writeBacks.replacedAfter = c.done[c.at].Name
 		c.noteRescues()
+		c.watchRewrites()
 	} else {
 		c.noteReference(paused)
 	}
