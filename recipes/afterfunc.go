@@ -16,6 +16,9 @@ func (h *Host) newAfterFunc(b *branch, source captured.Function) *program.AfterF
 		HoldsFile: h.play.fileTraceOf(b.caller, b),
 		Keys:      sync.OnceValue(func() program.AfterKeys { return h.branchKeys(b) }),
 		Added:     sync.OnceValue(func() []stepid.Step { return h.stepsAdded(b, b.allAdded()) }),
+		HoldsOtherFile: func(unchanged map[string]bool) stepid.FileTrace {
+			return h.play.fileTraceWithout(unchanged, b.caller, b)
+		},
 		Repeat: func(calls *program.Calls) ([]stepid.Step, bool) {
 			work, failed := h.callAgain(b, *calls.Got.Load(), func(nested *branch) (program.Result, bool) {
 				for _, key := range h.branchKeys(nested) {

@@ -64,6 +64,7 @@ func (f Filter) build(ctx context.Context, known Facts, inv *inventory.Inventory
 	program.OutlineOf(p.ctx).ListsDirectories = func() bool { return p.sourceHas(directoryListing()) }
 	program.OutlineOf(p.ctx).ListedAfter = p.listedAfter
 	program.OutlineOf(p.ctx).Caches = sync.OnceValue(p.caches)
+	program.OutlineOf(p.ctx).ReadPaths = p.readPaths
 	for _, r := range rs {
 		program.OutlineOf(p.ctx).Recipes = append(program.OutlineOf(p.ctx).Recipes, r)
 	}

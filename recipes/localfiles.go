@@ -277,9 +277,15 @@ func (p *Play) sourceHas(pattern *regexp.Regexp) bool {
 
 // fileTraceOf returns the trace of a call. The branch is nil unless that is a call of After.
 func (p *Play) fileTraceOf(call program.Caller, b *branch) stepid.FileTrace {
+	return p.fileTraceWithout(nil, call, b)
+}
+
+// fileTraceWithout is like fileTraceOf, but ignores the reads of some unchanged files.
+func (p *Play) fileTraceWithout(unchanged map[string]bool, call program.Caller, b *branch) stepid.FileTrace {
 	type trace struct {
-		pkg   sourcePackage
-		reads filetrace.Reads
+		pkg     sourcePackage
+		reads   filetrace.Reads
+		ignored string
 	}
 	return func(buildReads bool) bool {
 		if call.InHrun() {
@@ -291,7 +297,9 @@ func (p *Play) fileTraceOf(call program.Caller, b *branch) stepid.FileTrace {
 		}
 		file, line := call.Position()
 		text := p.readSource(file)
-		calls := program.PerJob(p.Context(), trace{text.pkg, reads}, func() map[filetrace.Call]bool { return filetrace.Calls(text.files, reads) })
+		ignored := p.unchangedReads(text, unchanged)
+		key := trace{text.pkg, reads, fmt.Sprint(ignored)}
+		calls := program.PerJob(p.Context(), key, func() map[filetrace.Call]bool { return filetrace.Calls(text.files, reads, ignored...) })
 		return calls[filetrace.Call{File: text.name, Line: line, After: b != nil}]
 	}
 }

@@ -24,6 +24,9 @@ type AfterFunc struct {
 	Source     *AfterSource // nil if that was not found
 	Keys       func() AfterKeys
 
+	// HoldsOtherFile is like HoldsFile, without some of [Outline.ReadPaths].
+	HoldsOtherFile func(unchanged map[string]bool) stepid.FileTrace
+
 	// Added returns the steps that it has added in the run. The first answer stands, so ask once its stage has
 	// ended, and before a comparison calls it again.
 	Added func() []stepid.Step

@@ -33,7 +33,8 @@ type Outline struct {
 
 	ListedAfter func(earlier, line string) bool // reports whether a line uses a directory that is listed after an earlier line
 
-	Caches func() []cachedfile.Cache // that the source of its steps shows
+	Caches    func() []cachedfile.Cache // that the source of its steps shows
+	ReadPaths func() []string           // of the local files that this source reads, as far as it names them
 
 	Timeline Timeline
 	Callers  map[Caller]bool // that have added a stage, or a Go role's task in YAML
@@ -66,6 +67,7 @@ func OutlineOf(ctx context.Context) *Outline {
 			ListsFiles:       func() bool { return false },
 			ListsDirectories: func() bool { return false },
 			Caches:           func() []cachedfile.Cache { return nil },
+			ReadPaths:        func() []string { return nil },
 			AfterFuncs:       func(int) []*AfterFunc { return nil },
 			Targets:          func(int) []inventory.Host { return nil },
 			LocalTasks:       func(int) []LocalTask { return nil },

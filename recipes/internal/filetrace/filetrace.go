@@ -33,11 +33,12 @@ type Call struct {
 }
 
 // Calls returns those of a directory, given the text of each file by its name. For Host.After, only
-// its function counts. Invalid source counts as empty.
-func Calls(sources map[string][]byte, reads Reads) map[Call]bool {
+// its function counts. Invalid source counts as empty. The ignored places are those of a [PlainRead].
+func Calls(sources map[string][]byte, reads Reads, ignored ...token.Pos) map[Call]bool {
 	calls := map[Call]bool{}
 	for _, pkg := range parse(sources) {
 		t := newTrace(pkg, reads)
+		t.ignored = ignored
 		t.grow()
 		maps.Copy(calls, t.calls())
 	}
@@ -123,6 +124,7 @@ type trace struct {
 	source
 	names
 	counted  Reads
+	ignored  []token.Pos
 	uploads  bool // file.Local counts too
 	known    set  // variables whose methods are known; see [trace.isKnown]
 	holders  set  // that have such a value; for a function, it uses one from outside
@@ -254,7 +256,7 @@ func (t trace) spreadToFunctions(n ast.Node, around []ast.Node) {
 // reads goes by the code of the package's own functions, and by the names of those from other packages.
 func (t trace) reads(n ast.Node, around []ast.Node) bool {
 	call, ok := n.(*ast.CallExpr)
-	if !ok {
+	if !ok || slices.Contains(t.ignored, call.Lparen) {
 		return false
 	}
 	f, qualified := call.Fun.(*ast.SelectorExpr)

@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// This file computes the paths that a [Cache] reads.
+// This file computes the paths of a [Cache] or a [PlainRead].
 
 const (
 	unknownPart = "\x00" // no path contains it
@@ -22,6 +22,8 @@ const (
 type Inputs struct {
 	Dir    string                     // that Play.Path starts from
 	Fields func(name string) []string // the values that the recipes have in a field
+
+	IsRecipe func(typeName string) bool // only for a [PlainRead]
 }
 
 // Paths returns the files that the cache may read. Complete is false if it may read others.
@@ -46,10 +48,11 @@ func (c Cache) Paths(in Inputs) (paths []string, complete bool) {
 type assignments struct {
 	names
 	values map[name][]located
+	open   set // may get others, through a pointer or in a loop
 }
 
 func assignmentsIn(files []*ast.File, declared names) assignments {
-	all := assignments{declared, map[name][]located{}}
+	all := assignments{declared, map[name][]located{}, set{}}
 	inspect(files, all.add)
 	return all
 }
@@ -67,7 +70,13 @@ func (all assignments) add(n ast.Node, around []ast.Node) {
 			}
 			assign(all.of(to, around), value)
 		}
+	case *ast.UnaryExpr:
+		if n.Op == token.AND {
+			all.open[all.of(n.X, around)] = true
+		}
 	case *ast.RangeStmt:
+		all.open[all.of(n.Key, around)] = true
+		all.open[all.of(n.Value, around)] = true
 		if list, ok := n.X.(*ast.CompositeLit); ok {
 			for _, element := range list.Elts {
 				assign(all.of(n.Value, around), element)
@@ -92,6 +101,7 @@ type evaluator struct {
 	reach
 	Inputs
 	within []name // the variables that are being evaluated
+	strict bool   // it must not miss a value, so it takes only those that nothing else can set
 }
 
 // evaluate returns the texts that an expression may have, at least one.
@@ -107,17 +117,36 @@ func (e evaluator) evaluate(expr ast.Expr, around []ast.Node) (texts []string) {
 	case *ast.CallExpr:
 		texts = e.call(expr, around)
 	case *ast.SelectorExpr:
-		if e.isReceiver(e.of(expr.X, around)) {
+		receiver := e.of(expr.X, around)
+		if e.isReceiver(receiver) && (!e.strict || e.isParameter(receiver, e.of(expr, around))) {
 			texts = e.Fields(expr.Sel.Name)
 		}
 	case *ast.Ident:
-		texts = e.variable(e.of(expr, around))
+		if variable := e.of(expr, around); !e.strict || e.isFixed(variable) {
+			texts = e.variable(variable)
+		}
 	}
 	texts = slices.Compact(slices.Sorted(slices.Values(texts)))
 	if len(texts) == 0 || len(texts) > maxValues {
 		return []string{unknownPart}
 	}
 	return texts
+}
+
+// isParameter reports whether a field is a recipe's, and keeps the value that the recipe was given.
+func (e evaluator) isParameter(receiver, field name) bool {
+	return e.IsRecipe(lastWord(e.types[receiver])) && len(e.values[field]) == 0 && !e.open[field]
+}
+
+// isFixed reports whether a name is a constant, or a local variable whose values are all known.
+func (e evaluator) isFixed(v name) bool {
+	if v.in != nil {
+		return !e.open[v] && !slices.Contains(parameters(v.in), v)
+	}
+	return slices.ContainsFunc(e.values[v], func(value located) bool {
+		declaration, is := value.around[1].(*ast.GenDecl)
+		return is && declaration.Tok == token.CONST
+	})
 }
 
 func (e evaluator) variable(v name) (texts []string) {

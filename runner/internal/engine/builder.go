@@ -54,6 +54,7 @@ type builder struct {
 	early           earlyReads
 	standing        standing
 	caches          caches
+	readFiles       readFiles
 	made            madeFiles
 	sideBuilt       bool // the running build is not the latest
 	writeBacks      writeBacks
@@ -73,6 +74,7 @@ func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *build
 	b := &builder{run: r, plainBuild: build, facts: recipes.Facts{}, answers: map[any]any{}, awaited: map[string]string{}, postponed: map[[2]string]bool{}}
 	b.writeBacks.found = map[string]localWrite{}
 	b.writeBacks.rewrites = map[string]*rewrite{}
+	b.readFiles = readFiles{}
 	b.made = newMadeFiles()
 	return b
 }
@@ -145,6 +147,7 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 	b.run.fleet.KeepResults(len(b.results) > 0)
 	if b.changesLocalFiles(play) {
 		b.writeBacks.watch(play, len(b.done))
+		b.watchReads(play)
 	}
 	now, b.done = play.Stages[len(b.done):end], play.Stages[:end]
 	if len(now) > 0 {

@@ -113,17 +113,19 @@ func (l *lateCheck) reportUntestable() {
 			followsWrite[site{s.Host, s.Line}] = true
 		}
 	}
+	unchanged := l.readFiles.unchanged()
 	for _, fn := range l.untestable {
 		l.standing.doubt(site{fn.Host, fn.Line})
 		problem := fn.Line + ": this function of After has side effects, so hrun cannot call it again to test whether it has used an old local file"
 		written := l.late.written || followsWrite[site{fn.Host, fn.Line}]
 		sendsUnseen := fn.Source == nil && l.reads && slices.ContainsFunc(fn.Added(), maySend)
+		holdsFile := fn.HoldsOtherFile(unchanged)
 		switch {
 		case fn.CleansUp: // it may put back old content
-			if written && (fn.HoldsFile(l.reads) || sendsUnseen) {
+			if written && (holdsFile(l.reads) || sendsUnseen) {
 				l.run.events.Warn(warning.LocalFile.Labelf("%s: this function of After may have used a local file as it was before a change", fn.Line))
 			}
-		case written && fn.HoldsFile(l.reads):
+		case written && holdsFile(l.reads):
 			l.errAtEnd = cmp.Or(l.errAtEnd, fmt.Errorf("%s; read the file inside the function, or %s", problem, lockHint))
 		case written && sendsUnseen:
 			l.errAtEnd = cmp.Or(l.errAtEnd, fmt.Errorf("%s; deploy the source with the program, or %s", problem, lockHint))

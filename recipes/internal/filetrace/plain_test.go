@@ -1,0 +1,38 @@
+package filetrace_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes/internal/filetrace"
+)
+
+func TestPathsOfAPlainRead(t *testing.T) {
+	const build = "func (r Recipe) Build(p *recipes.Play) { "
+	in := filetrace.Inputs{
+		Dir:      "/src",
+		Fields:   func(string) []string { return []string{"/dir"} },
+		IsRecipe: func(name string) bool { return name == "Recipe" },
+	}
+	for code, want := range map[string]string{
+		build + `os.ReadFile(p.Path("a")) }`:                                    "/src/a",
+		build + `name := r.Dir + "/a"; command.Local(name) }`:                   "/dir/a",
+		build + `files.RenderFile("a", r, "b") }`:                               "a b",
+		build + `os.ReadFile(name) }; const name = "a"`:                         "a",
+		build + `os.ReadFile(name) }; var name = "a"`:                           "",
+		build + `files.RenderFile("a", r, parts()...) }`:                        "",
+		build + `r.Dir = find(); os.ReadFile(r.Dir) }`:                          "",
+		build + `name := "a"; load(&name); os.ReadFile(name) }`:                 "",
+		build + `name := "a"; for _, name := range all { os.ReadFile(name) } }`: "",
+		build + `Read("a") }; func Read(name string) { os.ReadFile(name) }`:     "",
+		`func (r Role) On(h *recipes.Host) { os.ReadFile(r.Dir) }`:              "",
+	} {
+		reads := filetrace.PlainReads(map[string][]byte{"recipe.go": []byte("package recipe\n" + code)})
+		if len(reads) != 1 {
+			t.Fatalf("%s has %d reads", code, len(reads))
+		}
+		if got := strings.Join(reads[0].Paths(in), " "); got != want {
+			t.Errorf("%s reads %q, want %q", code, got, want)
+		}
+	}
+}
