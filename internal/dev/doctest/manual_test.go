@@ -52,7 +52,7 @@ func dailyWalks() []walk {
 				"operate/secrets.md", "ansible/porting.md", "ansible/go-roles.md",
 			},
 		},
-		{name: "go", pages: []string{"go/recipes.md", "go/shipping.md", "go/deploy.md", "go/writing-tasks.md", "go/importing.md", "go/library.md"}},
+		{name: "go", pages: []string{"go/recipes.md", "go/local-files.md", "go/shipping.md", "go/deploy.md", "go/writing-tasks.md", "go/importing.md", "go/library.md"}},
 		{name: "hosts", pages: []string{"operate/inventory.md", "operate/ssh.md", "operate/ssh-ca.md", "cluster/machines.md", "cluster/proxy.md", "cluster/layouts.md", "cluster/changes.md", "cluster/alerts.md", "cluster/retiring.md"}},
 		{name: "clone", before: []string{"start/install.md"}, pages: []string{"go/tasks.md", "internals/design.md", "internals/dependencies.md", "internals/contributing.md"}},
 	}
