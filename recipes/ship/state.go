@@ -27,6 +27,7 @@ type state struct {
 	history     string    // the text of that file
 
 	otherSecrets bool // a release has secrets that are not the service's
+	credentials  bool // the unit of a release has LoadCredential= or a similar setting
 }
 
 const historyHeader = "# Healthy releases, the latest first. Written by hrun, format 1.\n"
@@ -108,6 +109,8 @@ func (s Service) parse(printed string) (found state, err error) {
 			}
 		case "unit":
 			units[name] += value + "\n"
+			setting, _, _ := strings.Cut(value, "=")
+			found.credentials = found.credentials || strings.Contains(setting, "Credential")
 		}
 	}
 	names, isKnown := strings.CutPrefix(found.history, historyHeader)

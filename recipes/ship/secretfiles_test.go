@@ -1,0 +1,51 @@
+package ship
+
+import (
+	"os/exec"
+	"slices"
+	"testing"
+	"testing/fstest"
+
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/recipestest"
+	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
+	"github.com/hrun-dev/hrun/tasks/systemd"
+)
+
+func TestSecretFileIsReadBeforeItIsReplaced(t *testing.T) {
+	role := recipes.RoleFunc(func(h *recipes.Host) error {
+		for _, name := range []string{"db", "app"} {
+			restart := h.Handler("restart "+name, systemd.Restart(name+".service"))
+			h.Task(file.Secret{Path: "/etc/" + name, Body: sh.NewSecret("rotated")}).Notify(restart).Tags("keys")
+		}
+		return app(asItIs).On(h)
+	})
+	survey := "machine x86_64\n" + healthyOnes("aaaaaaaaaaaa-1") + "unit LoadCredential=key:/etc/app\n"
+	h := recipes.Must(recipestest.HostKnowing("web1", map[string]string{"shipped releases of app": survey}, role))
+	want := []string{"secret of app in /etc/app", "file /etc/db", "file /etc/app", "releases of app", "credentials of app"}
+	for i, title := range want {
+		if got := h.Work[i].Task.String(); got != title {
+			t.Errorf("task %d is %q, want %q", i, got, title)
+		}
+	}
+	if got := h.Work[0].Tags(); !slices.Equal(got, []string{"keys"}) {
+		t.Errorf("got the tags %q, want those of the file", got)
+	}
+}
+
+func TestConcealedFilesMayHoldAnyBytes(t *testing.T) {
+	want := []string{"one, two\n", "\xff" + string(make([]byte, 100))}
+	dir := directory(t, fstest.MapFS{"a": {Data: []byte(want[0])}, "b c": {Data: []byte(want[1])}, "empty": {}})
+	task := concealFiles(inventory.Host{}, "files", sh.Word(dir)+"/* "+sh.Word(dir)+"/missing/*")
+	printed := recipes.Must(exec.CommandContext(t.Context(), "sh", "-c", string(task.Source)).Output())
+	made, err := task.Make([]recipes.Answer{{Printed: string(printed)}})
+	var got []string
+	for _, secret := range made.Secrets {
+		got = append(got, secret.Reveal())
+	}
+	if err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %q, %v; want %q", got, err, want)
+	}
+}
