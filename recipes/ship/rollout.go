@@ -71,7 +71,7 @@ func (r rollout) restart(h *recipes.Host) *recipes.Handler {
 func (r rollout) switchTo(h *recipes.Host, to release) {
 	h.Task(systemd.UnitFile{Name: r.unitName(), Body: to.unit}).Notify(r.restart(h))
 	h.Task(file.Link{Path: r.currentLink(), Target: "releases/" + to.name + filesDir}).Notify(r.restart(h))
-	h.Task(systemd.Unit{Name: r.unitName(), Boot: systemd.Enabled}) // on its own, so that a crash is left to the wait, which shows the log
+	h.Task(r.enable()) // on its own, so that a crash is left to the wait, which shows the log
 	h.Flush()
 	h.Task(systemd.Unit{Name: r.unitName(), State: systemd.Started})
 }
