@@ -36,12 +36,18 @@ func (s Service) flushOthers(h *recipes.Host) {
 // owns reports whether a handler restarts or reloads the service, or is a script that names it.
 func (s Service) owns(hd *recipes.Handler) bool {
 	_, action := program.UserOf(hd.Action)
+	script, isScript := action.(command.Action)
+	return s.restartedBy(hd) || isScript && slices.Contains(word().FindAllString(script.Directory+" "+string(script.Script), -1), s.Name)
+}
+
+// restartedBy reports whether a handler restarts or reloads the service.
+func (s Service) restartedBy(hd *recipes.Handler) bool {
+	_, action := program.UserOf(hd.Action)
 	switch action {
 	case systemd.Restart(s.Name), systemd.Restart(s.unitName()), systemd.Reload(s.Name), systemd.Reload(s.unitName()):
 		return true
 	}
-	script, isScript := action.(command.Action)
-	return isScript && slices.Contains(word().FindAllString(script.Directory+" "+string(script.Script), -1), s.Name)
+	return false
 }
 
 var word = lazyregexp.New(`[\w-]+`)

@@ -94,5 +94,10 @@ func (r rollout) withdraw(h *recipes.Host) error {
 	h.Task(systemd.Off(r.unitName()))
 	h.Task(systemd.UnitFile{Name: r.unitName(), Absent: true})
 	h.Task(file.Absent{Path: r.currentLink()})
+	for _, hd := range h.Handlers {
+		if r.restartedBy(hd) { // a script stays pending, since the next release may need its work
+			h.Task(dropped{Handler: hd.Name})
+		}
+	}
 	return nil
 }
