@@ -163,22 +163,30 @@ func TestLocalFileThatIsWrittenBackIndirectlyIsSaved(t *testing.T) {
 				return nil
 			})
 			a.write("config", "original")
-			a.expectSaved("original")
+			result, err := a.client.Apply(t.Context(), a)
+			if certain := name == "file in After"; (err != nil) != certain {
+				t.Errorf("error: %v", err)
+			}
+			a.expectCopy(fmt.Sprint(err, ";", strings.Join(result.Warnings, ";")), "original")
 		})
 	}
 }
 
-func TestLocalFileThatIsMadeTwiceBeforeItsUse(t *testing.T) {
+func TestLocalFileThatIsMadeAgainInOtherStages(t *testing.T) {
 	t.Parallel()
 	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
 		a.locally(p, "build", a.run("echo new >config; touch -t 200001010000 config"))
 		a.locally(p, "build again", a.run("echo new >config"))
 		a.locally(p, "publish", file.Content{Path: a.dir + "/out/app", Body: a.read("config")})
+		a.locally(p, "test", a.run("touch -t 200101010000 config"))
 		return nil
 	})
 	a.write("config", "old")
 	a.write("out/app", "old")
-	recipes.Must(a.client.Apply(t.Context(), a))
+	result := recipes.Must(a.client.Apply(t.Context(), a))
+	if len(result.Warnings) > 0 {
+		t.Errorf("the warnings are %q", result.Warnings)
+	}
 	a.expectFile("out/app", "new\n")
 }
 
@@ -186,11 +194,16 @@ func TestLocalFileThatIsMadeTwiceBeforeItsUse(t *testing.T) {
 func (a *artifact) expectSaved(want string) {
 	a.t.Helper()
 	_, err := a.client.Apply(a.t.Context(), a)
-	_, saved, _ := strings.Cut(fmt.Sprint(err), "/config is saved in ")
+	a.expectCopy(fmt.Sprint(err), want)
+}
+
+func (a *artifact) expectCopy(message, want string) {
+	a.t.Helper()
+	_, saved, _ := strings.Cut(message, "/config is saved in ")
 	saved, _, _ = strings.Cut(saved, ";")
 	defer func() { _ = os.Remove(saved) }() // it may be missing
 	if got, _ := os.ReadFile(saved); string(got) != want {
-		a.t.Errorf("the copy has %q; error: %v", got, err)
+		a.t.Errorf("the copy has %q; the run says: %s", got, message)
 	}
 }
 

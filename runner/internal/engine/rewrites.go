@@ -1,9 +1,9 @@
 package engine
 
 import (
-	"cmp"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/internal/program/writeback"
 	"github.com/hrun-dev/hrun/inventory"
@@ -12,8 +12,8 @@ import (
 
 // A step may write a file back without naming it: through a temporary file, a computed path, a handler or a
 // function of After. So once a step has got the whole new text of a file in place of the old one, the file
-// itself is watched. It counts as written back if the step has changed this machine, and the file is then
-// written again with the same content.
+// itself is watched. If the step changes this machine, and its stage writes the same content to the file again,
+// the original is saved. That is only a warning, since a second make does the same.
 
 // rewrite is such a file.
 type rewrite struct {
@@ -21,7 +21,6 @@ type rewrite struct {
 	changedBy string
 	version   writeback.Version
 	holders   []stepid.Step // of the running build; they have the text of the version
-	ran       *stepid.Step  // the first of those to change this machine, or nil
 }
 
 // watchRewrites precedes a replacement.
@@ -57,24 +56,21 @@ func holdersOf(f writeback.File, steps []stepid.Step) []stepid.Step {
 func (c *comparison) noteRewrites() {
 	w := &c.writeBacks
 	for path, r := range w.rewrites {
-		inSync := false
-		for _, s := range c.used(r.holders) {
-			if s.Stage != c.done[c.at].Name {
-				continue
-			}
-			inSync = inSync || c.writesOnControlNode(s, r.version.File)
-			if inSync || c.mayHaveRestored(s) {
-				r.ran = cmp.Or(r.ran, &s)
-			}
-		}
+		ran := slices.DeleteFunc(c.used(slices.Clone(r.holders)), func(s stepid.Step) bool { return s.Stage != c.done[c.at].Name })
+		certain := slices.IndexFunc(ran, func(s stepid.Step) bool { return c.writesOnControlNode(s, r.version.File) })
+		possible := slices.IndexFunc(ran, c.mayHaveRestored)
 		_, known := w.found[path]
 		switch {
-		case r.ran == nil:
-			r.version = writeback.VersionOf(path)
 		case known, r.version.Equal(r.original):
-		case inSync, r.version.IsRewritten():
-			w.found[path] = localWrite{step: *r.ran, original: r.original, changedBy: r.changedBy}
+		case certain >= 0:
+			w.found[path] = localWrite{step: ran[certain], original: r.original, changedBy: r.changedBy}
+		case possible >= 0 && r.version.IsRewritten():
+			saved := r.original.Save()
+			c.run.events.Warn(warning.LocalFile.Labelf("%s has run with a local file as stage %s has changed it; in case it was meant to restore that file, %s",
+				ran[possible].Describe(), r.changedBy, saved))
+			delete(w.rewrites, path)
 		}
+		r.version = writeback.VersionOf(path)
 	}
 }
 
