@@ -297,7 +297,7 @@ func (p *Play) fileTraceWithout(unchanged map[string]bool, call program.Caller, 
 		}
 		file, line := call.Position()
 		text := p.readSource(file)
-		ignored := p.unchangedReads(text, unchanged)
+		ignored := p.unchangedReads(call.Package(), text, unchanged)
 		key := trace{text.pkg, reads, fmt.Sprint(ignored)}
 		calls := program.PerJob(p.Context(), key, func() map[filetrace.Call]bool { return filetrace.Calls(text.files, reads, ignored...) })
 		return calls[filetrace.Call{File: text.name, Line: line, After: b != nil}]

@@ -9,26 +9,30 @@ import (
 )
 
 // plainReads returns the paths of each read in a package, if its source shows them all.
-func (p *Play) plainReads(text sourceText) map[token.Pos][]string {
+func (p *Play) plainReads(text sourceText, isRecipe func(typeName string) bool) map[token.Pos][]string {
 	type readsOf sourcePackage
 	reads := program.PerJob(p.Context(), readsOf(text.pkg), func() []filetrace.PlainRead { return filetrace.PlainReads(text.files) })
 	known := map[token.Pos][]string{}
 	for _, r := range reads {
-		if paths := r.Paths(filetrace.Inputs{Dir: text.pkg.dir, Fields: p.fieldValues, IsRecipe: p.hasRecipe}); paths != nil {
+		if paths := r.Paths(filetrace.Inputs{Dir: text.pkg.dir, Fields: p.fieldValues, IsRecipe: isRecipe}); paths != nil {
 			known[r.At] = paths
 		}
 	}
 	return known
 }
 
-func (p *Play) hasRecipe(typeName string) bool {
-	return slices.ContainsFunc(p.built, func(r builtRecipe) bool { return structOf(r.Recipe).Type().Name() == typeName })
+func (p *Play) hasRecipe(pkg, typeName string) bool {
+	return slices.ContainsFunc(p.built, func(r builtRecipe) bool {
+		t := structOf(r.Recipe).Type()
+		return t.PkgPath() == pkg && t.Name() == typeName
+	})
 }
 
 // readPaths implements [program.Outline.ReadPaths].
 func (p *Play) readPaths() (all []string) {
+	anyType := func(string) bool { return true } // a needless path does no harm
 	for _, file := range p.sourceFiles() {
-		for _, paths := range p.plainReads(p.readSource(file)) {
+		for _, paths := range p.plainReads(p.readSource(file), anyType) {
 			all = append(all, paths...)
 		}
 	}
@@ -36,11 +40,12 @@ func (p *Play) readPaths() (all []string) {
 }
 
 // unchangedReads returns the places of those reads whose files are all unchanged, in order.
-func (p *Play) unchangedReads(text sourceText, unchanged map[string]bool) (places []token.Pos) {
+func (p *Play) unchangedReads(pkg string, text sourceText, unchanged map[string]bool) (places []token.Pos) {
 	if len(unchanged) == 0 {
 		return nil
 	}
-	for at, paths := range p.plainReads(text) {
+	isRecipe := func(typeName string) bool { return p.hasRecipe(pkg, typeName) }
+	for at, paths := range p.plainReads(text, isRecipe) {
 		if !slices.ContainsFunc(paths, func(path string) bool { return !unchanged[path] }) {
 			places = append(places, at)
 		}

@@ -48,7 +48,7 @@ func (c Cache) Paths(in Inputs) (paths []string, complete bool) {
 type assignments struct {
 	names
 	values map[name][]located
-	open   set // may get others, through a pointer or in a loop
+	open   set // may have others: a zero value, or one from a caller, a pointer or a loop
 }
 
 func assignmentsIn(files []*ast.File, declared names) assignments {
@@ -82,7 +82,14 @@ func (all assignments) add(n ast.Node, around []ast.Node) {
 				assign(all.of(n.Value, around), element)
 			}
 		}
+	case *ast.Field: // a parameter or a named result
+		for _, id := range n.Names {
+			all.open[all.of(id, around)] = true
+		}
 	case *ast.ValueSpec:
+		for _, id := range n.Names[min(len(n.Values), len(n.Names)):] {
+			all.open[all.of(id, around)] = true
+		}
 		for i, value := range n.Values[:min(len(n.Values), len(n.Names))] {
 			assign(all.of(n.Names[i], around), value)
 		}
@@ -133,15 +140,17 @@ func (e evaluator) evaluate(expr ast.Expr, around []ast.Node) (texts []string) {
 	return texts
 }
 
-// isParameter reports whether a field is a recipe's, and keeps the value that the recipe was given.
+// isParameter reports whether a field is that of a recipe which hrun builds, and keeps the value that the recipe was given.
 func (e evaluator) isParameter(receiver, field name) bool {
-	return e.IsRecipe(lastWord(e.types[receiver])) && len(e.values[field]) == 0 && !e.open[field]
+	build := name{word: ".Build"}
+	isRunning := e.ofFunction[receiver.in] == build && !e.called[build] && len(e.values[receiver]) == 0
+	return isRunning && e.IsRecipe(lastWord(e.types[receiver])) && len(e.values[field]) == 0 && !e.open[field]
 }
 
 // isFixed reports whether a name is a constant, or a local variable whose values are all known.
 func (e evaluator) isFixed(v name) bool {
 	if v.in != nil {
-		return !e.open[v] && !slices.Contains(parameters(v.in), v)
+		return !e.open[v]
 	}
 	return slices.ContainsFunc(e.values[v], func(value located) bool {
 		declaration, is := value.around[1].(*ast.GenDecl)

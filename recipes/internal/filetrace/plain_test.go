@@ -15,17 +15,21 @@ func TestPathsOfAPlainRead(t *testing.T) {
 		IsRecipe: func(name string) bool { return name == "Recipe" },
 	}
 	for code, want := range map[string]string{
-		build + `os.ReadFile(p.Path("a")) }`:                                    "/src/a",
-		build + `name := r.Dir + "/a"; command.Local(name) }`:                   "/dir/a",
-		build + `files.RenderFile("a", r, "b") }`:                               "a b",
-		build + `os.ReadFile(name) }; const name = "a"`:                         "a",
-		build + `os.ReadFile(name) }; var name = "a"`:                           "",
-		build + `files.RenderFile("a", r, parts()...) }`:                        "",
-		build + `r.Dir = find(); os.ReadFile(r.Dir) }`:                          "",
-		build + `name := "a"; load(&name); os.ReadFile(name) }`:                 "",
-		build + `name := "a"; for _, name := range all { os.ReadFile(name) } }`: "",
-		build + `Read("a") }; func Read(name string) { os.ReadFile(name) }`:     "",
-		`func (r Role) On(h *recipes.Host) { os.ReadFile(r.Dir) }`:              "",
+		build + `os.ReadFile(p.Path("a")) }`:                                            "/src/a",
+		build + `name := r.Dir + "/a"; command.Local(name) }`:                           "/dir/a",
+		build + `files.RenderFile("a", r, "b") }`:                                       "a b",
+		build + `os.ReadFile(name) }; const name = "a"`:                                 "a",
+		build + `os.ReadFile(name) }; var name = "a"`:                                   "",
+		build + `files.RenderFile("a", r, parts()...) }`:                                "",
+		build + `r.Dir = find(); os.ReadFile(r.Dir) }`:                                  "",
+		build + `name := "a"; load(&name); os.ReadFile(name) }`:                         "",
+		build + `name := "a"; for _, name := range all { os.ReadFile(name) } }`:         "",
+		build + `Read("a") }; func Read(name string) { os.ReadFile(name) }`:             "",
+		build + `var end string; if r.Prod { end = ".prod" }; os.ReadFile("a" + end) }`: "",
+		build + `r = r.other(); os.ReadFile(r.Dir) }`:                                   "",
+		build + `os.ReadFile(r.Dir); Recipe{Dir: "b"}.Build(p) }`:                       "",
+		`func (r Recipe) load() { os.ReadFile(r.Dir) }`:                                 "",
+		`func (r Role) On(h *recipes.Host) { os.ReadFile(r.Dir) }`:                      "",
 	} {
 		reads := filetrace.PlainReads(map[string][]byte{"recipe.go": []byte("package recipe\n" + code)})
 		if len(reads) != 1 {
