@@ -34,7 +34,10 @@ func Operator(inv *inventory.Inventory) inventory.Host { return ControlNode(inv)
 // TakeTurns runs the stage as a rolling update.
 //
 // Deprecated: Use [Host.RollingUpdate].
-func (h *Host) TakeTurns(r *Rolling) { h.RollingUpdate(r) }
+func (h *Host) TakeTurns(r *Rolling) {
+	h.RollingUpdate(r)
+	h.rollingAt = program.CallSite()
+}
 
 // Fault records an error in the recipe.
 //

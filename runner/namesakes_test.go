@@ -244,6 +244,37 @@ func (l releases) expectInSync(version string, want bool) {
 	}
 }
 
+func TestNamesakeIsKnownByTheCausesOfAllStages(t *testing.T) {
+	t.Parallel()
+	l := releases{newLab(t, "a"), addHandler}
+	deploy := func(version string) error {
+		_, err := l.client(runner.Options{}).Apply(t.Context(), recipe(func(p *recipes.Play) error {
+			p.Stage("first", l.host, asRole(func(h *recipes.Host) { h.DoThen(l.upload("common"), h.Handler("migrate", l.migration(version))) }))
+			return l.recipe(version)(p)
+		}))
+		return err
+	}
+	l.write("a", "locked-two", "")
+	for _, version := range []string{"one", "two", "one"} {
+		err := deploy(version)
+		if (err != nil) != (version == "two") {
+			t.Fatalf("%s: error: %v", version, err)
+		}
+	}
+	l.remove("a", "locked-two")
+	l.expectText(fmt.Sprint(deploy("two")), "<nil>")
+	l.expectMigrations("one one one two")
+}
+
+func TestHandlerOfAReplacedReleaseLeavesOtherChecksInSync(t *testing.T) {
+	t.Parallel()
+	l := releases{newLab(t, "a"), addHandler}
+	l.failToDeploy("one")
+	l.deploy("two")
+	l.add = func(l releases, h *recipes.Host, version string) { h.Do(l.upload(version)) }
+	l.expectInSync("two", true)
+}
+
 // The failed handler may have left the service down, so the earlier release must run its own.
 func TestNamesakeRunsAndLaterHandlersFollow(t *testing.T) {
 	t.Parallel()

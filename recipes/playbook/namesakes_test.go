@@ -24,6 +24,9 @@ func TestPendingWorkIsNotTakenByAnotherRelease(t *testing.T) {
 		"Go role": func(l *lab, release string) recipes.Recipe {
 			return l.play("\nroles: [{role: app, app_port: " + release + "}]")
 		},
+		"Go role with a condition": func(l *lab, release string) recipes.Recipe {
+			return l.play("\nvars: {wanted: true}\nroles: [{role: app, when: wanted, app_port: " + release + "}]")
+		},
 		"cause in YAML": func(l *lab, release string) recipes.Recipe {
 			return recipe(func(p *recipes.Play) error {
 				return p.On("all", recipes.RoleFunc(func(h *recipes.Host) error {
@@ -59,6 +62,10 @@ func TestPendingWorkIsNotTakenByAnotherRelease(t *testing.T) {
 	}
 }
 
+func migrationScript(dir, release string) sh.Script {
+	return sh.Cmd("cd", dir) + " && " + migration(dir, release).Script
+}
+
 func TestPendingHandlerOutlastsANamesake(t *testing.T) {
 	inRecipe := func(add func(h *recipes.Host, dir, release string)) func(*lab, string) recipes.Recipe {
 		return func(l *lab, release string) recipes.Recipe {
@@ -70,38 +77,23 @@ func TestPendingHandlerOutlastsANamesake(t *testing.T) {
 			})
 		}
 	}
-	script := func(dir, release string) sh.Script {
-		return sh.Cmd("cd", dir) + " && " + migration(dir, release).Script
-	}
 	const upload = "{name: upload %s, copy: {content: x, dest: %s/%[1]s}, notify: migrate}"
 	for name, site := range map[string]func(l *lab, release string) recipes.Recipe{
-		"Go role": func(l *lab, release string) recipes.Recipe {
-			return l.play("\nroles: [{role: app, app_port: " + release + "}]")
-		},
-		"Go role with a condition": func(l *lab, release string) recipes.Recipe {
-			return l.play("\nvars: {wanted: true}\nroles: [{role: app, when: wanted, app_port: " + release + "}]")
-		},
 		"cause in YAML": inRecipe(func(h *recipes.Host, dir, release string) {
-			h.Handler("migrate", command.Action{Script: script(dir, release)})
+			h.Handler("migrate", command.Action{Script: migrationScript(dir, release)})
 			playbook.Task(h, fmt.Sprintf(upload, release, dir))
 		}),
 		"handler in YAML": inRecipe(func(h *recipes.Host, dir, release string) {
-			migrate := playbook.Handler(h, fmt.Sprintf("{name: migrate, shell: %q}", script(dir, release)))
+			migrate := playbook.Handler(h, fmt.Sprintf("{name: migrate, shell: %q}", migrationScript(dir, release)))
 			h.DoThen(file.Content{Path: dir + "/" + release, Body: "x"}, migrate)
 		}),
 		"both in YAML": inRecipe(func(h *recipes.Host, dir, release string) {
-			playbook.Handler(h, fmt.Sprintf("{name: migrate, shell: %q}", script(dir, release)))
+			playbook.Handler(h, fmt.Sprintf("{name: migrate, shell: %q}", migrationScript(dir, release)))
 			playbook.Task(h, fmt.Sprintf(upload, release, dir))
 		}),
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t, "a")
-			l.goRole("roles/app", func(h *recipes.Host, s *appState) error {
-				release := fmt.Sprint(s.Port)
-				migrate := h.Handler("migrate", command.Action{Script: script(s.Dir, release)})
-				h.DoThen(file.Content{Path: s.Dir + "/" + release, Body: "x"}, migrate)
-				return nil
-			})
 			l.write("a/locked1", "")
 			l.fails("migrate", site(l, "1"))
 			for range 2 {
@@ -116,4 +108,28 @@ func TestPendingHandlerOutlastsANamesake(t *testing.T) {
 			l.expect(l.read("a/log"), "2 1")
 		})
 	}
+}
+
+// The failed handler may have left the service down, so the earlier release must run its own.
+func TestNamesakeInAGoRoleRunsWithAWarning(t *testing.T) {
+	l := newLab(t, "a")
+	l.goRole("roles/app", func(h *recipes.Host, s *appState) error {
+		release := fmt.Sprint(s.Port)
+		migrate := h.Handler("migrate", command.Action{Script: migrationScript(s.Dir, release)})
+		h.DoThen(file.Content{Path: s.Dir + "/" + release, Body: "x"}, migrate)
+		return nil
+	})
+	site := func(release string) recipes.Recipe {
+		return l.play("\nroles: [{role: app, app_port: " + release + "}]")
+	}
+	l.write("a/locked1", "")
+	l.fails("migrate", site("1"))
+	l.must(os.Rename(l.dir+"/a/locked1", l.dir+"/a/locked2"))
+	l.expect(fmt.Sprint(l.apply(site("1")).Warnings), "[]")
+	l.fails("migrate", site("2"))
+	warnings := l.apply(site("1")).Warnings
+	if !strings.Contains(fmt.Sprint(warnings), "pending with another action") {
+		t.Errorf("the warnings are %q", warnings)
+	}
+	l.expect(l.read("a/log"), "1 1")
 }

@@ -91,7 +91,10 @@ func (h handler) id(w *walker) handlerid.ID {
 	if !inGo || h.task.Module != goTask {
 		return nil
 	}
-	return handlerid.OfHandler(*code.Marker, code.of.work.Steps, w.driver.Mask)
+	if code.id == nil {
+		code.id = handlerid.OfHandler(*code.Marker, code.of.work.Steps, w.driver.Mask)
+	}
+	return code.id
 }
 
 // workNote identifies a condition or a typed handler among its namesakes. It returns "" for other handlers.
@@ -105,14 +108,22 @@ func (h handler) workNote(w *walker) string {
 	return ""
 }
 
-// disowns reports whether a line of the record is for such a namesake, as of another release.
-func (h handler) disowns(w *walker, line string) bool {
+// disowns reports whether a note in the record of a condition is for another step, as of another release.
+func (h handler) disowns(line string) bool {
 	n, _ := parseNote(line)
-	if member := h.member(); member != nil {
-		return member.Disowns([]string{n.Work})
-	}
+	member := h.member()
+	return member != nil && member.Disowns([]string{n.Work})
+}
+
+// warnOfOtherAction takes a line of the record that a typed handler is about to complete. A namesake does
+// that too, since it may be what brings a service back.
+func (h handler) warnOfOtherAction(w *walker, line string) {
+	n, _ := parseNote(line)
 	id := h.id(w)
-	return id != nil && id.Disowns(n.Work)
+	if id != nil && id.Disowns(n.Work) {
+		w.driver.Warn(warning.LeftoverHandler.Labelf("%s: an earlier run left the handler %q pending with another action and other causes; "+
+			"only this run's action is done, so do the earlier one by hand if it is still needed", w.host, h.scope.qualified(handlerName(h.task))))
+	}
 }
 
 // useName returns the name that the records of a role's conditions start with. A later use in the play gets

@@ -86,11 +86,12 @@ func (hs handlerSet) claim(w *walker, i int) {
 			run := earlierRun{r.Name, &r, line, h.scope}
 			switch {
 			case slices.ContainsFunc(h.earlier, same) || slices.ContainsFunc(h.keptPending, same):
-			case h.disowns(w, line):
+			case h.disowns(line):
 				h.keptPending = extend(h.keptPending, run)
 				carry := carryover{earlierRun: run, task: h.task}
-				carry.warn(w, "this run's step of that name has another script and other causes, so it stays pending")
+				carry.warn(w, "this run's task of that name has another script and other causes, so it stays pending")
 			default:
+				h.warnOfOtherAction(w, line)
 				h.earlier = extend(h.earlier, run)
 			}
 		}

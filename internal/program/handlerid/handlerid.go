@@ -12,6 +12,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 const (
@@ -26,23 +27,29 @@ type ID []string
 // Hide removes the secrets from a text.
 type Hide func(string) string
 
-// OfHandler takes the marker of a handler, and the steps of its stage.
-func OfHandler(m program.Marker, stage []*program.Step, hide Hide) ID {
+// OfHandler takes the marker of a handler, and the steps that may notify it.
+func OfHandler(m program.Marker, work []*program.Step, hide Hide) ID {
 	action := string(m.Action.Do())
 	if inYAML, is := m.Action.(program.Interpreted); is {
 		action = inYAML.Text
 	}
-	return ID{key(hide(action)), hide.keyOfSet(causesOf(m, stage))}
+	action = hide(action)
+	if holder, is := m.Action.(tasks.Secretive); is {
+		for _, s := range holder.Secrets() { // a short one is not masked
+			action = strings.ReplaceAll(action, s.Reveal(), "")
+		}
+	}
+	return ID{key(action), hide.keyOfSet(causesOf(m, work))}
 }
 
 // OfUpdate is like [OfHandler] for a rolling update. Both its work and its gate may name a release, so an
 // update from the same package is also the same if it has the same tasks in After.
-func OfUpdate(update program.Part, stage []*program.Step, hide Hide) ID {
+func OfUpdate(update program.Part, work []*program.Step, hide Hide) ID {
 	var causes []string
 	for s := range program.Walk(update.Work...) {
 		causes = append(causes, s.Title)
 		if s.Marker != nil {
-			causes = append(causes, causesOf(*s.Marker, stage)...)
+			causes = append(causes, causesOf(*s.Marker, work)...)
 		}
 	}
 	after, gate := hide.keyOfSteps(update.After), hide.keyOfSteps(update.Gate)
@@ -51,9 +58,9 @@ func OfUpdate(update program.Part, stage []*program.Step, hide Hide) ID {
 
 // causesOf returns the titles of the steps that notify a marker. If only YAML or functions of After
 // do that, it returns those of all steps.
-func causesOf(marker program.Marker, stage []*program.Step) []string {
+func causesOf(marker program.Marker, work []*program.Step) []string {
 	var causes, all []string
-	for s := range program.Walk(stage...) {
+	for s := range program.Walk(work...) {
 		all = append(all, s.Title)
 		if slices.ContainsFunc(s.Notify, func(m program.Marker) bool { return m.Name == marker.Name }) {
 			causes = append(causes, s.Title)

@@ -22,6 +22,8 @@ type action sh.Script
 func (a action) Do() sh.Script { return sh.Script(a) }
 func (action) Paid() sh.Script { return "" }
 
+func (action) Secrets() []sh.Secret { return []sh.Secret{sh.NewSecret("123"), sh.NewSecret("789")} }
+
 func idOf(script action, causes ...string) handlerid.ID {
 	m := program.Marker{Name: "restart", Action: script}
 	stage := []*program.Step{{Title: "unrelated"}}
@@ -66,7 +68,7 @@ func names(records []program.Record) (all []string) {
 }
 
 func TestNoteDoesNotDependOnSecrets(t *testing.T) {
-	one, two := idOf("login secret-one", "file secret-one").Note(), idOf("login secret-two", "file secret-two").Note()
+	one, two := idOf("login secret-one 123", "file secret-one").Note(), idOf("login secret-two 789", "file secret-two").Note()
 	if one != two {
 		t.Errorf("the notes are %q and %q", one, two)
 	}

@@ -72,7 +72,7 @@ func (f *Fleet) WarnOfLeftovers() {
 	}
 	hosts := map[string][]string{} // by path
 	become := map[string]bool{}    // by path
-	causes := map[string]string{}  // by path, if this run has a namesake
+	causes := map[string]string{}  // by path, if it has a namesake
 	for _, h := range f.Hosts() {
 		if h.recovered() { // it was probed in the middle of this run
 			continue
@@ -109,7 +109,7 @@ func (f *Fleet) WarnOfLeftovers() {
 			if cause != "" {
 				cause = fmt.Sprintf(", for a change of %q", cause)
 			}
-			f.cfg.Events.Warn(warning.LeftoverHandler.Labelf("%s is pending from an earlier run%s; this run's step of that name has another script and other causes, "+
+			f.cfg.Events.Warn(warning.LeftoverHandler.Labelf("%s is pending from an earlier run%s; a later step of that name has another script and other causes, "+
 				"so it stays pending for the recipe or release that it belongs to; if that is obsolete, %s", subject, cause, drop))
 			continue
 		}
@@ -118,15 +118,12 @@ func (f *Fleet) WarnOfLeftovers() {
 	}
 }
 
-// hasNamesakeOf reports whether a step of this run has the name of a marker, but disowns it. That is usually the
+// hasNamesakeOf reports whether a namesake has set a marker aside, or one in this run disowns it. That is usually the
 // marker of a release that has been replaced, so it does not count against a check.
 func (h *Host) hasNamesakeOf(m program.Marker) bool {
 	left := h.handlers.unclaimed[m.File()]
-	if name, isCopy := handlerid.Original(left); isCopy {
-		d, declared := h.handlers.declared[name]
-		return declared && !slices.ContainsFunc(left.Notes, d.id().Owns)
-	}
-	return slices.ContainsFunc(h.Markers(), func(own program.Marker) bool { return program.IsOfNamesake(own, left) })
+	_, setAside := handlerid.Original(left)
+	return setAside || slices.ContainsFunc(h.Markers(), func(own program.Marker) bool { return program.IsOfNamesake(own, left) })
 }
 
 // reportLeftover keeps a check from finding a host in sync while work is pending there.

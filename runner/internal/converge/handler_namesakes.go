@@ -30,13 +30,13 @@ type declaration struct {
 // begin prepares the markers for the rest of the part's stage.
 func (p *Part) begin(ctx context.Context) {
 	h := p.Host
-	stage := h.parts[slices.Index(h.parts, p):]
-	if end := slices.IndexFunc(stage, func(later *Part) bool { return later.Stage != p.Stage }); end >= 0 {
-		stage = stage[:end]
-	}
 	h.handlers.unmatched = nil
-	for _, part := range stage {
-		part.declare(stage)
+	rest := h.parts[slices.Index(h.parts, p):]
+	for _, part := range rest {
+		if part.Stage != p.Stage {
+			break
+		}
+		part.declare(rest)
 	}
 	if !p.Empty() && h.needsMatch() {
 		h.attempt(ctx, p.first(), func() error { return h.matchNamesakes(ctx) })
@@ -44,7 +44,7 @@ func (p *Part) begin(ctx context.Context) {
 }
 
 // declare takes the parts whose steps may notify this one's handlers.
-func (p *Part) declare(stage []*Part) {
+func (p *Part) declare(rest []*Part) {
 	handlers := &p.Host.handlers
 	for _, s := range p.steps.Work {
 		m, isHandler := handlerOf(s)
@@ -52,13 +52,13 @@ func (p *Part) declare(stage []*Part) {
 			continue
 		}
 		handlers.declare(m.Name, declaration{
-			id:      sync.OnceValue(func() handlerid.ID { return handlerid.OfHandler(m, workOf(stage), handlers.hide) }),
+			id:      sync.OnceValue(func() handlerid.ID { return handlerid.OfHandler(m, workOf(rest), handlers.hide) }),
 			builtIn: func() bool { return s.Kind == program.Handler && s.Caller.InHrun() },
 		})
 	}
 	for _, s := range p.steps.End {
 		handlers.declare(s.Marker.Name, declaration{
-			id:      sync.OnceValue(func() handlerid.ID { return handlerid.OfUpdate(p.steps, workOf(stage), handlers.hide) }),
+			id:      sync.OnceValue(func() handlerid.ID { return handlerid.OfUpdate(p.steps, workOf(rest), handlers.hide) }),
 			builtIn: p.steps.Caller.InHrun,
 		})
 	}
