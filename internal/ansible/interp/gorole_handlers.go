@@ -92,7 +92,7 @@ func (h handler) id(w *walker) handlerid.ID {
 		return nil
 	}
 	if code.id == nil {
-		code.id = handlerid.OfHandler(*code.Marker, code.of.work.Steps, w.driver.Mask)
+		code.id = handlerid.OfHandler(*code.Marker, handlerid.Work{Stage: code.of.work.Steps}, w.driver.Mask)
 	}
 	return code.id
 }

@@ -7,12 +7,12 @@
 package handlerid
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
-	"github.com/hrun-dev/hrun/tasks"
 )
 
 const (
@@ -27,24 +27,24 @@ type ID []string
 // Hide removes the secrets from a text.
 type Hide func(string) string
 
-// OfHandler takes the marker of a handler, and the steps that may notify it.
-func OfHandler(m program.Marker, work []*program.Step, hide Hide) ID {
-	action := string(m.Action.Do())
-	if inYAML, is := m.Action.(program.Interpreted); is {
-		action = inYAML.Text
+// Work has the steps that may notify a handler.
+type Work struct {
+	Stage []*program.Step // of the stage that first declares it
+	Later []*program.Step
+}
+
+// OfHandler takes the marker of a handler.
+func OfHandler(m program.Marker, work Work, hide Hide) ID {
+	action := stepid.Of(fmt.Sprintf("%T", m.Action), m.Action)
+	if action.Partial {
+		action.Texts = append(action.Texts, string(m.Action.Do()))
 	}
-	action = hide(action)
-	if holder, is := m.Action.(tasks.Secretive); is {
-		for _, s := range holder.Secrets() { // a short one is not masked
-			action = strings.ReplaceAll(action, s.Reveal(), "")
-		}
-	}
-	return ID{key(action), hide.keyOfSet(causesOf(m, work))}
+	return ID{key(hide.textsOf(action)...), hide.keyOfSet(causesOf(m, work))}
 }
 
 // OfUpdate is like [OfHandler] for a rolling update. Both its work and its gate may name a release, so an
 // update from the same package is also the same if it has the same tasks in After.
-func OfUpdate(update program.Part, work []*program.Step, hide Hide) ID {
+func OfUpdate(update program.Part, work Work, hide Hide) ID {
 	var causes []string
 	for s := range program.Walk(update.Work...) {
 		causes = append(causes, s.Title)
@@ -57,40 +57,47 @@ func OfUpdate(update program.Part, work []*program.Step, hide Hide) ID {
 }
 
 // causesOf returns the titles of the steps that notify a marker. If only YAML or functions of After
-// do that, it returns those of all steps.
-func causesOf(marker program.Marker, work []*program.Step) []string {
-	var causes, all []string
-	for s := range program.Walk(work...) {
-		all = append(all, s.Title)
+// do that, it returns those of the whole stage.
+func causesOf(marker program.Marker, work Work) (causes []string) {
+	for s := range program.Walk(slices.Concat(work.Stage, work.Later)...) {
 		if slices.ContainsFunc(s.Notify, func(m program.Marker) bool { return m.Name == marker.Name }) {
 			causes = append(causes, s.Title)
 		}
 	}
-	if len(causes) == 0 {
-		return all
+	if len(causes) > 0 {
+		return causes
+	}
+	for s := range program.Walk(work.Stage...) {
+		causes = append(causes, s.Title)
 	}
 	return causes
 }
 
 func key(texts ...string) string { return stepid.Sum(texts...)[:keyLength] }
 
-func (hide Hide) keyOfSet(texts []string) string {
-	var hidden []string
-	for _, text := range texts {
-		hidden = append(hidden, hide(text))
+// textsOf drops the secrets that are fields, since a short one is not masked.
+func (hide Hide) textsOf(content stepid.Content) (texts []string) {
+	for _, text := range content.Texts {
+		if !slices.Contains(content.Secrets, text) {
+			texts = append(texts, hide(text))
+		}
 	}
+	return texts
+}
+
+func (hide Hide) keyOfSet(texts []string) string {
+	hidden := hide.textsOf(stepid.Content{Texts: texts})
 	slices.Sort(hidden)
 	return key(slices.Compact(hidden)...)
 }
 
 func (hide Hide) keyOfSteps(steps []*program.Step) string {
-	var texts []string
+	var keys []string
 	for _, s := range steps {
-		content := stepid.Of(s.Title, s.Task)
-		isSecret := func(text string) bool { return slices.Contains(content.Secrets, text) }
-		texts = append(texts, slices.DeleteFunc(content.Texts, isSecret)...)
+		keys = append(keys, key(hide.textsOf(stepid.Of(s.Title, s.Task))...))
 	}
-	return hide.keyOfSet(texts)
+	slices.Sort(keys)
+	return key(keys...)
 }
 
 // Note returns the ID as a line of a marker.

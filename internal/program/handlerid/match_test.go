@@ -7,30 +7,28 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/handlerid"
+	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // What hosts have stored for idOf("restart shop", "a", "b").
 const (
-	storedNote   = "handler 1 f07466cd 7dc2784f"
-	storedCopy   = "restart [6ea7cc0b]"
+	storedNote   = "handler 1 20561d02 7dc2784f"
+	storedCopy   = "restart [cc2dd247]"
 	storedBeside = "beside 1 to-warm+up"
 )
 
-type action sh.Script
+func idOf(script sh.Script, causes ...string) handlerid.ID {
+	return idOfAction(command.Action{Script: script}, causes...)
+}
 
-func (a action) Do() sh.Script { return sh.Script(a) }
-func (action) Paid() sh.Script { return "" }
-
-func (action) Secrets() []sh.Secret { return []sh.Secret{sh.NewSecret("123"), sh.NewSecret("789")} }
-
-func idOf(script action, causes ...string) handlerid.ID {
-	m := program.Marker{Name: "restart", Action: script}
+func idOfAction(action command.Action, causes ...string) handlerid.ID {
+	m := program.Marker{Name: "restart", Action: action}
 	stage := []*program.Step{{Title: "unrelated"}}
 	for _, title := range causes {
 		stage = append(stage, &program.Step{Title: title, Notify: []program.Marker{m}})
 	}
-	return handlerid.OfHandler(m, stage, strings.NewReplacer("secret-one", "***", "secret-two", "***").Replace)
+	return handlerid.OfHandler(m, handlerid.Work{Stage: stage}, strings.NewReplacer("secret-one", "***", "secret-two", "***").Replace)
 }
 
 func TestMatch(t *testing.T) {
@@ -68,7 +66,11 @@ func names(records []program.Record) (all []string) {
 }
 
 func TestNoteDoesNotDependOnSecrets(t *testing.T) {
-	one, two := idOf("login secret-one 123", "file secret-one").Note(), idOf("login secret-two 789", "file secret-two").Note()
+	note := func(masked, short string) string {
+		login := command.Action{Script: sh.Cmd("login", masked), SecretEnvironment: map[string]sh.Secret{"PIN": sh.NewSecret(short)}}
+		return idOfAction(login, "file "+masked).Note()
+	}
+	one, two := note("secret-one", "it's"), note("secret-two", "e")
 	if one != two {
 		t.Errorf("the notes are %q and %q", one, two)
 	}

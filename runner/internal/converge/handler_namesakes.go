@@ -81,9 +81,13 @@ func handlerOf(s *program.Step) (program.Marker, bool) {
 	return program.Marker{}, false
 }
 
-func workOf(parts []*Part) (work []*program.Step) {
+func workOf(parts []*Part) (work handlerid.Work) {
+	to := &work.Stage
 	for _, p := range parts {
-		work = append(work, p.steps.Work...)
+		if p.Stage != parts[0].Stage {
+			to = &work.Later
+		}
+		*to = append(*to, p.steps.Work...)
 	}
 	return work
 }
