@@ -28,12 +28,7 @@ func (r rollout) add(h *recipes.Host, installation []tasks.Task) {
 	if r.found.otherSecrets {
 		h.Task(r.concealReleases(h.Host))
 	}
-	if r.found.credentials {
-		h.Task(r.concealCredentials(h.Host))
-	}
-	if len(r.found.present) > 0 {
-		r.concealSecretFiles(h)
-	}
+	r.concealSecretFiles(h)
 	if _, isHTTP := r.Health.(condition.HTTP); isHTTP && r.found.lacksCurl { // otherwise a good release would be rolled back
 		h.Task(expect.That{Condition: condition.Command{Name: "curl is installed", Script: "command -v curl || { echo 'the health check needs the package curl'; exit 1; }"}})
 	}

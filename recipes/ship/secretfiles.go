@@ -14,27 +14,38 @@ import (
 // The process that a restart stops may log a secret that has since been rotated. No filter keeps its lines out
 // of a failure's log: a busy journald gives them the time and the invocation ID of the next start.
 
-// concealCredentials returns a task that masks systemd's copies of the running process's credentials.
-// They have the earlier values even if another stage or run has replaced the files.
-func (s Service) concealCredentials(host inventory.Host) recipes.Deferred {
-	return concealFiles(host, "credentials of "+s.Name, sh.Word("/run/credentials/"+s.unitName())+"/*")
-}
-
 // concealSecretFiles masks the content of the secret files that notify the service, before the stage replaces it.
-func (s Service) concealSecretFiles(h *recipes.Host) {
-	first := &recipes.Host{Host: h.Host} // work that is added to h would belong to the service's block and tags
-	seen := map[string]bool{}
+// It also masks systemd's copies of the running process's credentials, which have the earlier values even if another
+// stage or run has replaced the files. The host's last task must be the service's.
+func (r rollout) concealSecretFiles(h *recipes.Host) {
+	var patterns []string
+	if r.found.credentials || strings.Contains(r.to.unit, "Credential") {
+		patterns = append(patterns, sh.Quote("/run/credentials/"+r.unitName())+"/*")
+	}
+	tagSets := [][]string{h.Work[len(h.Work)-1].Tags()} // a run may select either the service or a file
 	for _, w := range h.Work {
 		secret, isSecret := w.Task.(file.Secret)
-		if !isSecret || seen[secret.Path] || !slices.ContainsFunc(w.Notify, s.owns) {
-			continue
+		if isSecret && slices.ContainsFunc(w.Notify, r.owns) {
+			patterns = append(patterns, sh.Quote(secret.Path))
+			tagSets = append(tagSets, w.Tags())
 		}
-		seen[secret.Path] = true
+	}
+	if len(patterns) == 0 {
+		return
+	}
+	slices.Sort(patterns)
+	slices.SortFunc(tagSets, slices.Compare)
+	first := &recipes.Host{Host: h.Host} // work that is added to h would belong to the service's block and tags
+	for _, tags := range slices.CompactFunc(tagSets, slices.Equal) {
+		name := "secret files of " + r.Name
+		if len(tags) > 0 {
+			name += " for " + strings.Join(tags, ",")
+		}
 		conceal := recipes.RoleFunc(func(h *recipes.Host) error {
-			h.Do(concealFiles(h.Host, "secret of "+s.Name+" in "+secret.Path, sh.Word(secret.Path)))
+			h.Do(concealFiles(h.Host, name, sh.Script(strings.Join(patterns, " "))))
 			return nil
 		})
-		h.AddError(recipes.Tagged(conceal, w.Tags()...).On(first))
+		h.AddError(recipes.Tagged(conceal, tags...).On(first))
 	}
 	h.Work = slices.Concat(first.Work, h.Work)
 }
@@ -51,15 +62,25 @@ for f in ` + pattern + `; do [ ! -f "$f" ] || base64 "$f" || [ ! -e "$f" ] || ex
 }
 
 func concealEncoded(answers []recipes.Answer) (recipes.Resolved, error) {
-	resolved := recipes.Resolved{Task: concealed{}}
+	var lines []string
 	for encoded := range strings.SplitSeq(answers[0].Printed, ",") {
 		content, err := base64.StdEncoding.DecodeString(encoded)
 		if err != nil {
-			return resolved, err
+			return recipes.Resolved{}, err
 		}
-		if len(content) > 0 {
-			resolved.Secrets = append(resolved.Secrets, sh.NewSecret(string(content)))
+		for line := range strings.Lines(string(content)) {
+			lines = append(lines, strings.TrimSpace(line))
 		}
 	}
-	return resolved, answers[0].Err
+	return recipes.Resolved{Task: concealedLines{lines: func() []string { return lines }}}, answers[0].Err
 }
+
+// concealedLines keeps its lines out of the digests of a saved plan. A credential may be ordinary data, and is
+// missing while its service is down.
+type concealedLines struct {
+	concealed
+	lines func() []string `definition:"-" digest:"-"` // a function, so that nothing prints them
+}
+
+// InferredSecrets implements [program.Inferrer].
+func (c concealedLines) InferredSecrets() []string { return c.lines() }

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/recipestest"
@@ -22,30 +23,27 @@ func TestSecretFileIsReadBeforeItIsReplaced(t *testing.T) {
 		}
 		return app(asItIs).On(h)
 	})
-	survey := "machine x86_64\n" + healthyOnes("aaaaaaaaaaaa-1") + "unit LoadCredential=key:/etc/app\n"
+	const survey = "machine x86_64\n" // a service that is taken over has no release yet
 	h := recipes.Must(recipestest.HostKnowing("web1", map[string]string{"shipped releases of app": survey}, role))
-	want := []string{"secret of app in /etc/app", "file /etc/db", "file /etc/app", "releases of app", "credentials of app"}
+	want := []string{"secret files of app", "secret files of app for keys", "file /etc/db", "file /etc/app", "releases of app"}
 	for i, title := range want {
 		if got := h.Work[i].Task.String(); got != title {
 			t.Errorf("task %d is %q, want %q", i, got, title)
 		}
 	}
-	if got := h.Work[0].Tags(); !slices.Equal(got, []string{"keys"}) {
+	if got := h.Work[1].Tags(); !slices.Equal(got, []string{"keys"}) {
 		t.Errorf("got the tags %q, want those of the file", got)
 	}
 }
 
 func TestConcealedFilesMayHoldAnyBytes(t *testing.T) {
-	want := []string{"one, two\n", "\xff" + string(make([]byte, 100))}
-	dir := directory(t, fstest.MapFS{"a": {Data: []byte(want[0])}, "b c": {Data: []byte(want[1])}, "empty": {}})
+	want := []string{"one, two", "\xff" + string(make([]byte, 100))}
+	dir := directory(t, fstest.MapFS{"a": {Data: []byte(want[0] + "\n")}, "b c": {Data: []byte(want[1])}, "empty": {}})
 	task := concealFiles(inventory.Host{}, "files", sh.Word(dir)+"/* "+sh.Word(dir)+"/missing/*")
 	printed := recipes.Must(exec.CommandContext(t.Context(), "sh", "-c", string(task.Source)).Output())
-	made, err := task.Make([]recipes.Answer{{Printed: string(printed)}})
-	var got []string
-	for _, secret := range made.Secrets {
-		got = append(got, secret.Reveal())
-	}
-	if err != nil || !slices.Equal(got, want) {
-		t.Errorf("got %q, %v; want %q", got, err, want)
+	made := recipes.Must(task.Make([]recipes.Answer{{Printed: string(printed)}}))
+	got := made.Task.(program.Inferrer).InferredSecrets()
+	if len(made.Secrets) > 0 || !slices.Equal(got, want) {
+		t.Errorf("got %q and %d certain secrets, want only %q", got, len(made.Secrets), want)
 	}
 }

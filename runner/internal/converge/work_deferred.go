@@ -60,6 +60,9 @@ func (it *item) resolve(answers []program.Answer) error {
 		return err
 	}
 	mask.AddTask(task)
+	if inferrer, is := task.(program.Inferrer); is {
+		mask.Infer(inferrer.InferredSecrets()...)
+	}
 	it.task = task
 	it.changingSource = firstChanging(it.host, q.From)
 	it.revision++
