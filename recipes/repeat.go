@@ -11,7 +11,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks"
-	"github.com/hrun-dev/hrun/tasks/file"
 )
 
 // needsRepeat reports whether the work at an index is a state or a check that the work after it may have undone.
@@ -25,7 +24,7 @@ func (h *Host) needsRepeat(i int) bool {
 		return false
 	}
 	state := w.effects()
-	if slices.ContainsFunc(since, func(later Work) bool { return mayUndo(later.effects(), state) && !later.onlyFills(*w) }) {
+	if slices.ContainsFunc(since, func(later Work) bool { return mayUndo(later.effects(), state) }) {
 		return true
 	}
 	w.harmless += int32(len(since))
@@ -101,7 +100,9 @@ func mayUndo(change, state effect.Effects) bool {
 		return !alters(state, effect.Package) || alters(change, effect.Package)
 	}
 	return slices.ContainsFunc(change.Alters, func(altered effect.Resource) bool {
-		return slices.ContainsFunc(state.Reads, func(read effect.Resource) bool { return overlaps(altered, read) })
+		return slices.ContainsFunc(state.Reads, func(read effect.Resource) bool {
+			return overlaps(altered, read) && !(isInside(altered, read) && effect.KeepsDirectory(change, state))
+		})
 	})
 }
 
@@ -118,30 +119,8 @@ func overlaps(altered, read effect.Resource) bool {
 	return altered.Kind == read.Kind && (altered.Name == "" || read.Name == "" || altered.Name == read.Name)
 }
 
-// onlyFills reports whether the work puts something into the directory of a state, and cannot change that
-// directory even through a link to it.
-func (w Work) onlyFills(state Work) bool {
-	dir, isDirectory := state.Task.(file.Directory)
-	if !isDirectory {
-		return false
-	}
-	switch t := w.Task.(type) {
-	case file.Directory:
-		return isBelow(t.Path, dir.Path) && t.Mode == dir.Mode && t.Owner == dir.Owner
-	case file.Content:
-		return isBelow(t.Path, dir.Path)
-	case file.Secret:
-		return isBelow(t.Path, dir.Path)
-	case file.Upload:
-		return isBelow(t.Path, dir.Path)
-	case file.Link:
-		return path.Dir(t.Path) == path.Clean(dir.Path)
-	}
-	return false
-}
-
-func isBelow(name, dir string) bool {
-	return strings.HasPrefix(path.Clean(name), path.Clean(dir)+"/")
+func isInside(r, dir effect.Resource) bool {
+	return dir.Kind == effect.Path && strings.HasPrefix(path.Clean(r.Name), path.Clean(dir.Name)+"/")
 }
 
 // warnOfOverwrites finds a file that is written twice with nothing between that could use the first

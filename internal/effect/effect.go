@@ -77,6 +77,20 @@ type Effects struct {
 	traits   Trait
 	consults []Resource
 	members  []string
+	access   string
+}
+
+// WithAccess returns the effects of a task that only makes a directory, given a text for its mode and owner.
+func WithAccess(e Effects, access string) Effects {
+	e.access = access
+	return e
+}
+
+// KeepsDirectory reports whether a change leaves the directory of a state as that wants it, even if a link
+// leads there.
+func KeepsDirectory(change, state Effects) bool {
+	_, added := ModelOf(change)
+	return len(added.Alters) == 0 && (Has(change, NoDirectory) || change.access != "" && change.access == state.access)
 }
 
 // WithMembers returns the effects of a task that writes only some paths in its trees, and their directories.

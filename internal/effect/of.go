@@ -30,7 +30,7 @@ func Of(task fmt.Stringer, got string) (e Effects, complete bool) {
 }
 
 func (e Effects) and(other Effects) Effects {
-	return Effects{Reads: slices.Concat(e.Reads, other.Reads), Alters: slices.Concat(e.Alters, other.Alters), traits: other.traits &^ (Confined | Isolated)}
+	return Effects{Reads: slices.Concat(e.Reads, other.Reads), Alters: slices.Concat(e.Alters, other.Alters), traits: other.traits &^ (Confined | Isolated | NoDirectory)}
 }
 
 // inherits reports whether the effects are those of a task that this one embeds as a concrete

@@ -41,6 +41,9 @@ const (
 	// Confined says that the task alters only what it declares, although that is not all files; see
 	// [Altering].
 	Confined
+
+	// NoDirectory says that the task never changes an existing directory, wherever its path leads.
+	NoDirectory
 )
 
 // With returns the effects with further traits.

@@ -3,6 +3,7 @@ package file
 import (
 	"io/fs"
 	"path"
+	"strconv"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/effect"
@@ -14,9 +15,10 @@ func (b body) effects() tasks.Effects {
 	if b.ifAbsent {
 		v.more = nil
 	}
-	return masked{v, func(f effect.File, umask fs.FileMode, s effect.State) error {
+	m := masked{v, func(f effect.File, umask fs.FileMode, s effect.State) error {
 		return b.under(umask, 0o666).change(f, s)
-	}}.effects()
+	}}
+	return effect.With(m.effects(), effect.NoDirectory)
 }
 
 // Effects implements [tasks.Declarer].
@@ -40,7 +42,8 @@ func (x Text) Effects(rewrite func(old string) (string, error)) tasks.Effects {
 
 func (x Text) effects(plan func(got string) (tasks.Change, error)) tasks.Effects {
 	change := func(f effect.File, s effect.State) error { return x.edited(f, s, plan) }
-	return model{view{path: x.Path, follows: effect.Regular, more: printText}, change}.effects()
+	m := model{view{path: x.Path, follows: effect.Regular, more: printText}, change}
+	return effect.With(m.effects(), effect.NoDirectory)
 }
 
 // Effects implements [tasks.Declarer].
@@ -59,7 +62,7 @@ func (s Settings) Effects(string) tasks.Effects { return s.text().effects(s.Plan
 func (d Directory) Effects(got string) tasks.Effects {
 	m := masked{view{path: d.Path, owner: d.Owner, follows: effect.Directory, parents: d.makesParents()}, d.change}
 	_, _, got = cutUmask(got)
-	return creating(got, m.effects())
+	return effect.WithAccess(creating(got, m.effects()), strconv.FormatUint(uint64(d.Mode), 8)+" "+d.Owner)
 }
 
 // Effects implements [tasks.Declarer].
@@ -94,7 +97,9 @@ func (a Absent) Effects(got string) tasks.Effects {
 }
 
 // Effects implements [tasks.Declarer].
-func (l Link) Effects(string) tasks.Effects { return model{view{path: l.Path}, l.change}.effects() }
+func (l Link) Effects(string) tasks.Effects {
+	return effect.With(model{view{path: l.Path}, l.change}.effects(), effect.NoDirectory)
+}
 
 // Effects implements [tasks.Declarer].
 func (a Attributes) Effects(string) tasks.Effects {
