@@ -15,10 +15,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
 
-const (
-	idPrefix  = "handler 1 " // with its version; the keys follow
-	keyLength = 8            // hex digits
-)
+const idPrefix = "handler 1 " // with its version; the keys follow
 
 // ID has several short digests of a handler or a rolling update. Any one of them identifies it, so that a
 // user can fix its script, or change the tasks that notify it.
@@ -33,13 +30,13 @@ type Work struct {
 	Later []*program.Step
 }
 
-// OfHandler takes the marker of a handler.
+// OfHandler returns the digests of a handler's action and of its causes.
 func OfHandler(m program.Marker, work Work, hide Hide) ID {
 	action := stepid.Of(fmt.Sprintf("%T", m.Action), m.Action)
 	if action.Partial {
 		action.Texts = append(action.Texts, string(m.Action.Do()))
 	}
-	return ID{key(hide.textsOf(action)...), hide.keyOfSet(causesOf(m, work))}
+	return ID{stepid.Short(hide.textsOf(action)...), hide.keyOfSet(causesOf(m, work))}
 }
 
 // OfUpdate is like [OfHandler] for a rolling update. Both its work and its gate may name a release, so an
@@ -53,7 +50,7 @@ func OfUpdate(update program.Part, work Work, hide Hide) ID {
 		}
 	}
 	after, gate := hide.keyOfSteps(update.After), hide.keyOfSteps(update.Gate)
-	return ID{key(after, gate), hide.keyOfSet(causes), key(after, update.Caller.Package())}
+	return ID{stepid.Short(after, gate), hide.keyOfSet(causes), stepid.Short(after, update.Caller.Package())}
 }
 
 // causesOf returns the titles of the steps that notify a marker. If only YAML or functions of After
@@ -73,8 +70,6 @@ func causesOf(marker program.Marker, work Work) (causes []string) {
 	return causes
 }
 
-func key(texts ...string) string { return stepid.Sum(texts...)[:keyLength] }
-
 // textsOf drops the secrets that are fields, since a short one is not masked.
 func (hide Hide) textsOf(content stepid.Content) (texts []string) {
 	for _, text := range content.Texts {
@@ -88,16 +83,16 @@ func (hide Hide) textsOf(content stepid.Content) (texts []string) {
 func (hide Hide) keyOfSet(texts []string) string {
 	hidden := hide.textsOf(stepid.Content{Texts: texts})
 	slices.Sort(hidden)
-	return key(slices.Compact(hidden)...)
+	return stepid.Short(slices.Compact(hidden)...)
 }
 
 func (hide Hide) keyOfSteps(steps []*program.Step) string {
 	var keys []string
 	for _, s := range steps {
-		keys = append(keys, key(hide.textsOf(stepid.Of(s.Title, s.Task))...))
+		keys = append(keys, stepid.Short(hide.textsOf(stepid.Of(s.Title, s.Task))...))
 	}
 	slices.Sort(keys)
-	return key(keys...)
+	return stepid.Short(keys...)
 }
 
 // Note returns the ID as a line of a marker.

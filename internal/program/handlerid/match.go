@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
 
 const besidePrefix = "beside 1 " // with its version; the file of another marker follows
@@ -46,7 +47,7 @@ func Match(left []program.Record, declared map[string]ID) (c Changes) {
 	return c
 }
 
-func nameOfCopy(name, note string) string { return name + " [" + key(note) + "]" }
+func nameOfCopy(name, note string) string { return name + " [" + stepid.Short(note) + "]" }
 
 // Original returns the name of the marker that a record is a copy of.
 func Original(r program.Record) (name string, isCopy bool) {

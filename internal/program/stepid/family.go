@@ -54,7 +54,8 @@ var (
 	numberSuffix = lazyregexp.New(`^ \((\d+)\)$`)
 )
 
-func short(texts ...string) string { return Sum(texts...)[:keyLength] }
+// Short is like [Sum], shortened for the name or the notes of a marker.
+func Short(texts ...string) string { return Sum(texts...)[:keyLength] }
 
 // CutKey splits the name of a marker before its key, which may be empty.
 func CutKey(marker string) (name, key string) {
@@ -68,7 +69,7 @@ func (f *Family) AssignKeys() {
 	byCause := map[string][]*Member{}
 	for _, m := range f.Members {
 		m.family = f
-		m.cause = short(SumOfSet(m.Causes))
+		m.cause = Short(SumOfSet(m.Causes))
 		byCause[m.cause] = append(byCause[m.cause], m)
 	}
 	for _, tied := range byCause {
@@ -79,7 +80,7 @@ func (f *Family) AssignKeys() {
 		for i, key := range Distinguish(tied) {
 			seen[key]++
 			if seen[key] > 1 {
-				key = short(key, strconv.Itoa(seen[key]))
+				key = Short(key, strconv.Itoa(seen[key]))
 			}
 			tied[i].own = key
 		}
@@ -108,12 +109,12 @@ func Distinguish(members []*Member) []string {
 	for i, m := range members {
 		switch line := slices.Index(lines, m.Line); {
 		case !slices.Contains(lines[line+1:], m.Line):
-			keys[i] = short("line", strconv.Itoa(line))
+			keys[i] = Short("line", strconv.Itoa(line))
 		case len(words[m]) > 0:
 			keys[i] = words[m][0]
 		default:
 			rank, _ := slices.BinarySearchFunc(sorted, texts[i], slices.Compare)
-			keys[i] = short("rank", strconv.Itoa(rank))
+			keys[i] = Short("rank", strconv.Itoa(rank))
 		}
 	}
 	return keys
@@ -133,7 +134,7 @@ func wordKeys(members []*Member) map[*Member][]string {
 	for m, own := range words {
 		for _, w := range own {
 			if holders[w] == 1 {
-				keys[m] = append(keys[m], short("word", w))
+				keys[m] = append(keys[m], Short("word", w))
 			}
 		}
 	}
@@ -205,12 +206,12 @@ func (m *Member) taskKey() string {
 	for _, text := range m.Task.Texts {
 		texts = append(texts, m.Hide(text))
 	}
-	return short(texts...)
+	return Short(texts...)
 }
 
 func (m *Member) causeKeys() (keys []string) {
 	for _, title := range m.Causes {
-		keys = append(keys, short(title))
+		keys = append(keys, Short(title))
 	}
 	slices.Sort(keys)
 	return keys

@@ -23,5 +23,9 @@ func (v Version) IsRewritten() bool {
 		return false
 	}
 	now, err := os.Stat(v.Path)
-	return err == nil && !(os.SameFile(now, v.info) && now.ModTime().Equal(v.info.ModTime())) && v.IsCurrent()
+	if err != nil {
+		return false
+	}
+	untouched := os.SameFile(now, v.info) && now.ModTime().Equal(v.info.ModTime())
+	return !untouched && v.IsCurrent()
 }

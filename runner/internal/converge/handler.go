@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/redact"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
@@ -85,7 +84,7 @@ func (it *item) markersToWrite() []program.Marker {
 	markers := slices.Clone(it.notify)
 	for i := range markers {
 		if o := &markers[i].Origin; o.Task == "" {
-			o.Task = redact.Message(it.host.events.Mask.Text(report.Event{Task: it.step.Title, Type: it.eventType()}.Title()))
+			o.Task = it.host.handlers.hide(report.Event{Task: it.step.Title, Type: it.eventType()}.Title())
 			o.Source = it.step.Caller.String()
 		}
 	}
