@@ -91,6 +91,7 @@ func (h *Host) outline(stageTags []string) (steps []stepid.Step, named []*option
 		s.Made = h.madeBy(w)
 		s.Opaque = s.Made != nil || w.branch != nil
 		s.Late = isLate(w)
+		s.BuiltIn = w.caller.InHrun()
 		s.Rescues = w.section.rescues()
 		s.FileUse = h.play.fileUseOf(w)
 		if o := w.options; o != nil {
@@ -118,6 +119,7 @@ func (h *Host) outline(stageTags []string) (steps []stepid.Step, named []*option
 	}
 	for _, hd := range h.Handlers {
 		s := stepid.Step{Host: h.Name, Stage: h.within, Title: hd.marker().String(), Line: h.callerOf(hd).Short()}
+		s.BuiltIn = h.callerOf(hd).InHrun()
 		s.Content = stepid.Of(hd.Name, hd.Action)
 		s.FileUse.InSource = h.play.fileTraceOf(h.callerOf(hd), nil)
 		steps = append(steps, s)
@@ -231,7 +233,7 @@ func (h *Host) stepsAdded(b *branch, work []Work) (all []stepid.Step) {
 		if isTask(w) && !w.debug && !w.repeat {
 			all = append(all, stepid.Step{
 				Host: h.Name, Title: w.title(), Line: w.caller.Short(), Content: w.content(),
-				Follows: []string{name}, Made: h.madeBy(w), FileUse: h.play.fileUseOf(w),
+				Follows: []string{name}, Made: h.madeBy(w), FileUse: h.play.fileUseOf(w), BuiltIn: w.caller.InHrun(),
 			})
 		}
 	}

@@ -33,13 +33,22 @@ func (a *artifact) expectError(text string) error {
 // expectSavedValue applies a recipe that cannot keep a value which it has read early.
 func (a *artifact) expectSavedValue(want string) {
 	a.t.Helper()
-	const clause = "the old values are saved in "
-	_, dir, _ := strings.Cut(a.expectError(clause).Error(), clause)
+	a.expectSavedIn(a.expectError(savedClause).Error(), want)
+}
+
+const savedClause = "the old values are saved in "
+
+func (a *artifact) expectSavedIn(message, want string) {
+	a.t.Helper()
+	_, dir, found := strings.Cut(message, savedClause)
+	if !found {
+		a.t.Fatalf("nothing is saved: %s", message)
+	}
 	dir, _, _ = strings.Cut(dir, ";")
 	defer func() { _ = os.RemoveAll(dir) }() // it is only temporary
 	has := func(path string) bool { return strings.Contains(string(recipes.Must(os.ReadFile(path))), want) }
 	if saved := recipes.Must(filepath.Glob(dir + "/*")); !slices.ContainsFunc(saved, has) {
-		a.t.Errorf("none of %q has %q", saved, want)
+		a.t.Errorf("none of %q has %.40q", saved, want)
 	}
 }
 

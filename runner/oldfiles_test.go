@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/tasks"
@@ -129,76 +128,11 @@ func TestLocalFileThatALaterStageWritesBackIsSaved(t *testing.T) {
 	}
 }
 
-func TestLocalFileThatIsWrittenBackIndirectlyIsSaved(t *testing.T) {
-	for name, restore := range map[string]func(a *artifact, h *recipes.Host, text string){
-		"two steps": func(a *artifact, h *recipes.Host, text string) {
-			h.Do(file.Content{Path: a.dir + "/next", Body: text}, a.run("mv next config"))
-		},
-		"computed path": func(a *artifact, h *recipes.Host, text string) {
-			h.Do(a.run(sh.Cmd("printf", text) + ` >"$(echo gifnoc | tr gifnoc config)"`))
-		},
-		"handler": func(a *artifact, h *recipes.Host, text string) {
-			h.DoThen(a.run("true"), h.Handler("restore", command.Action{Script: sh.Cmd("printf", text) + " >" + sh.Word(a.dir+"/config")}))
-		},
-		"After": func(a *artifact, h *recipes.Host, text string) {
-			h.After(h.Task(a.run("true")), func(h *recipes.Host, _ recipes.Result) error {
-				h.Do(command.Run{Name: "restore", Directory: a.dir, Script: sh.Cmd("printf", text) + " >config"})
-				return nil
-			})
-		},
-		"file in After": func(a *artifact, h *recipes.Host, text string) {
-			h.After(h.Task(a.run("true")), func(h *recipes.Host, _ recipes.Result) error {
-				h.Do(file.Content{Path: a.dir + "/config", Body: text})
-				return nil
-			})
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
-				a.locally(p, "patch", a.run("echo patched >config"))
-				a.locally(p, "build", a.run("echo patched twice >config; touch -t 200001010000 config"))
-				text := a.read("config")
-				p.Stage("restore", []inventory.Host{recipes.ControlNode(p.Inventory)}, asRole(func(h *recipes.Host) { restore(a, h, text) }))
-				return nil
-			})
-			a.write("config", "original")
-			result, err := a.client.Apply(t.Context(), a)
-			if certain := name == "file in After"; (err != nil) != certain {
-				t.Errorf("error: %v", err)
-			}
-			a.expectCopy(fmt.Sprint(err, ";", strings.Join(result.Warnings, ";")), "original")
-		})
-	}
-}
-
-func TestLocalFileThatIsMadeAgainInOtherStages(t *testing.T) {
-	t.Parallel()
-	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
-		a.locally(p, "build", a.run("echo new >config; touch -t 200001010000 config"))
-		a.locally(p, "build again", a.run("echo new >config"))
-		a.locally(p, "publish", file.Content{Path: a.dir + "/out/app", Body: a.read("config")})
-		a.locally(p, "test", a.run("touch -t 200101010000 config"))
-		return nil
-	})
-	a.write("config", "old")
-	a.write("out/app", "old")
-	result := recipes.Must(a.client.Apply(t.Context(), a))
-	if len(result.Warnings) > 0 {
-		t.Errorf("the warnings are %q", result.Warnings)
-	}
-	a.expectFile("out/app", "new\n")
-}
-
 // expectSaved applies a recipe that writes its config back.
 func (a *artifact) expectSaved(want string) {
 	a.t.Helper()
 	_, err := a.client.Apply(a.t.Context(), a)
-	a.expectCopy(fmt.Sprint(err), want)
-}
-
-func (a *artifact) expectCopy(message, want string) {
-	a.t.Helper()
+	message := fmt.Sprint(err)
 	_, saved, _ := strings.Cut(message, "/config is saved in ")
 	saved, _, _ = strings.Cut(saved, ";")
 	defer func() { _ = os.Remove(saved) }() // it may be missing
@@ -318,10 +252,10 @@ func TestLocalFileInARescueOfALaterStage(t *testing.T) {
 					return nil
 				})
 				a.write("dist/app", "old")
-				result, err := a.client.Apply(t.Context(), a)
-				fails := runs && name == "Rollback"
-				if (err != nil) != fails || strings.Contains(fmt.Sprint(result.Warnings), "needs their old content") != runs {
-					t.Errorf("warnings: %q; error: %v", result.Warnings, err)
+				if runs {
+					a.expectSavedValue("old")
+				} else {
+					a.expectNoWarning()
 				}
 			})
 		}

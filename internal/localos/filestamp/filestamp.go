@@ -47,6 +47,14 @@ func (s Stamp) Current() bool {
 	return statusOf(s.path) == s.status && (!s.recent || s.content() == s.digest)
 }
 
+// ChangedSince reports whether a file or its attributes have changed since about some time. It can miss that on
+// a file system with coarse times, or with a clock of its own.
+func ChangedSince(path string, since time.Time) bool {
+	const lag = 20 * time.Millisecond // of the kernel's clock for files
+	s := statusOf(path)
+	return time.Unix(s.changed.Unix()).After(since.Add(-lag))
+}
+
 func statusOf(path string) status {
 	var st unix.Stat_t
 	err := unix.Stat(path, &st)

@@ -7,6 +7,7 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/effect"
@@ -62,6 +63,23 @@ func Overwrites(t tasks.Task) (names []string) {
 		}
 	}
 	return names
+}
+
+// Paths returns the absolute paths that a task names, and the directory of its script. The task may be nil.
+func Paths(t tasks.Task) (names []string) {
+	if t == nil {
+		return nil
+	}
+	e, _ := effect.Of(t, "")
+	for _, r := range slices.Concat(e.Alters, e.Reads) {
+		known, _, expands := strings.Cut(r.Name, effect.Wildcard)
+		if expands {
+			known = path.Dir(known)
+		}
+		names = append(names, known)
+	}
+	dir, _, _ := scriptOf(t)
+	return slices.DeleteFunc(append(names, dir), func(name string) bool { return !path.IsAbs(name) })
 }
 
 // MaySend reports whether a task may leave the old content of a local file on its host. An upload

@@ -17,6 +17,7 @@ type Step struct {
 	Follows     []string // the names of the results that lead to it
 	Used        bool     // the recipe uses its result in a later stage
 	Opaque      bool     // a function makes its work during the run
+	BuiltIn     bool     // a recipe of hrun has added it
 	Rescues     bool     // it is in Rescue or Rollback
 	Late        bool     // that function is the user's, so it may hold what the build has read
 

@@ -35,14 +35,14 @@ func (r Reader) WritesOf(t tasks.Task) (all []Write) {
 		}
 		return all
 	}
-	for _, f := range r.Targets(t) {
+	for _, f := range r.targets(t) {
 		all = append(all, Write{File: f, task: stepid.Of(t)})
 	}
 	return all
 }
 
-// Targets returns the files that a task replaces or edits, as far as it names them.
-func (r Reader) Targets(t tasks.Task) (all []File) {
+// targets returns the files that a task replaces or edits, as far as it names them.
+func (r Reader) targets(t tasks.Task) (all []File) {
 	for _, name := range localuse.Overwrites(t) {
 		name = path.Clean(name)
 		if _, known := r[name]; !known {
@@ -84,7 +84,7 @@ func (w Write) Follows(old Write) bool {
 	if w.Whole || old.Whole {
 		return w.Whole && old.Whole
 	}
-	if w.IsIn(w.task) && old.IsIn(old.task) {
+	if w.isIn(w.task) && old.isIn(old.task) {
 		return true
 	}
 	inFile := stepid.Of(w.body).ChangedWords(stepid.Of(old.body))
@@ -96,9 +96,13 @@ func (w Write) Follows(old Write) bool {
 	return false
 }
 
-// IsIn reports whether a task has the file's whole text. It ignores the characters that a script adds to quote a text.
-func (f File) IsIn(task stepid.Content) bool {
-	unquote := strings.NewReplacer(`'`, "", `"`, "", `\`, "").Replace
-	body := unquote(strings.TrimSpace(f.body))
-	return slices.ContainsFunc(task.Texts, func(text string) bool { return strings.Contains(unquote(text), body) })
+// isIn reports whether a task has the file's whole text.
+func (f File) isIn(task stepid.Content) bool {
+	body := unquoted(f.body)
+	return slices.ContainsFunc(task.Texts, func(text string) bool { return strings.Contains(unquoted(text), body) })
+}
+
+// unquoted drops the white space around a text, and the characters that a script adds to quote one.
+func unquoted(text string) string {
+	return strings.NewReplacer(`'`, "", `"`, "", `\`, "").Replace(strings.TrimSpace(text))
 }

@@ -36,6 +36,9 @@ type LocalChange struct {
 // MayWrite reports whether a file may have other content now. A removal does not count.
 func (c LocalChange) MayWrite() bool { return localuse.MayWrite(innermost(c.task)) }
 
+// Paths returns where to look for the files that have changed; see [localuse.Paths].
+func (c LocalChange) Paths() []string { return localuse.Paths(innermost(c.task)) }
+
 // LocalBranch is the work of a branch that has run after a [LocalChange], but was built before it.
 type LocalBranch struct {
 	Line  string
@@ -47,12 +50,15 @@ type localChanges struct {
 	count    atomic.Int64
 	byScript atomic.Bool // one of them has [LocalChange.Script]
 
+	watched bool // see [Fleet.WatchLocalTasks]
+
 	readBoot sync.Once
 	boot     string // the ID of the control node
 
 	mu       sync.Mutex
 	inStage  []LocalChange
-	branches []*item // taken in this stage
+	branches []*item     // taken in this stage
+	tasks    []LocalTask // of this stage, if they are watched
 
 	// Check mode: the names of such changes in earlier stages, or "".
 	planned, forOthers, scriptForOthers string

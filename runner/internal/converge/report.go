@@ -103,6 +103,7 @@ func (p plan) report(r report.Result) {
 	if !failed && (it.silent() || it.frames() || it.step.Kind == program.Barrier) {
 		return
 	}
+	it.noteLocalTask(r)
 	if p.change.Warning != "" && !it.step.Hidden {
 		h.events.WarnOf(it.owner.Name, p.change.Warning)
 	}

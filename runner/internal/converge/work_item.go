@@ -88,6 +88,8 @@ type scope struct {
 	final      bool // its recipe is not to be undone
 	resultUsed bool // the recipe may read its result
 	dynamic    bool // it is added while hosts are at work
+
+	flowCaller program.Caller // of the flow that has added it, if any
 }
 
 // verdict is how an item has turned out.

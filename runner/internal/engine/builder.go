@@ -58,7 +58,7 @@ type builder struct {
 	made            madeFiles
 	sideBuilt       bool // the running build is not the latest
 	writeBacks      writeBacks
-	changedRescues  stepid.Values // see rescues.go
+	restores        restores
 	readingBuilds   int           // in a row; see reads.go
 	uncompared      error         // why the running build was not compared after a write; see unbuildable.go
 	rewritten       stepid.Values // see [comparison.keepValues]
@@ -73,7 +73,7 @@ type builder struct {
 func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *builder {
 	b := &builder{run: r, plainBuild: build, facts: recipes.Facts{}, answers: map[any]any{}, awaited: map[string]string{}, postponed: map[[2]string]bool{}}
 	b.writeBacks.found = map[string]localWrite{}
-	b.writeBacks.rewrites = map[string]*rewrite{}
+	b.restores = newRestores()
 	b.readFiles = readFiles{}
 	b.made = newMadeFiles()
 	return b
@@ -211,6 +211,7 @@ func (b *builder) advance(ctx context.Context) bool {
 	}
 	if more && !b.outdated && b.last != nil && !awaitsFile(b.last) { // the recipe has asked for the next build, which reads all files again
 		b.early.compared = nil
+		b.restores.first = nil
 		b.made = newMadeFiles()
 		b.dropAwaiting()
 	}

@@ -97,7 +97,6 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 			b.endPauses()
 			b.checkStanding(ctx)
 			b.noteWriteBacks(len(b.done))
-			b.warnOfRescues()
 			err = b.stale
 		}
 	}
@@ -106,6 +105,7 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 	b.restoreAtEnd()
 	b.noteWriteBacks(math.MaxInt)
 	err = b.writeBacks.refuse(cmp.Or(err, b.errAtEnd, b.lostWork()))
+	b.saveDoubtfulRestores()
 	err = b.saveEarlyReads(ctx, err)
 	if err != nil {
 		return b.done, err

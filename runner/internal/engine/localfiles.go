@@ -36,10 +36,10 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 		c.noteUncompared(c.stepsRun())
 	}
 	c.checkCaches()
-	c.noteRewrites()
 	c.collected.EndStage()
 	if len(c.changes) == 0 && c.late.changed == nil && !c.hasReplacedPair() {
 		c.finishOfStage()
+		c.lateCalls().checkRestores(ctx)
 		return false, nil
 	}
 	check := c.newLateCheck()
@@ -50,6 +50,7 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	c.conceal(paused)
 	c.checkKept()
 	check.findEarlyReads(ctx)
+	check.checkRestores(ctx)
 	if len(c.changes) == 0 {
 		return false, check.verify(ctx)
 	}
@@ -77,8 +78,8 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	}
 	if outdated {
 		c.writeBacks.replacedAfter = c.done[c.at].Name
-		c.noteRescues()
-		c.watchRewrites()
+		c.noteRescues(ctx)
+		c.watchRestores()
 	} else {
 		c.noteReference(paused)
 	}

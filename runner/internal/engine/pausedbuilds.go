@@ -52,6 +52,7 @@ func (b *builder) beforeStage(s *recipes.Stage) {
 	if at < 0 {
 		return
 	}
+	b.restores.since = time.Now()
 	b.watchCaches(at)
 	if !b.pauses(b.last) {
 		return

@@ -1,43 +1,33 @@
 package engine
 
 import (
+	"context"
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/recipes"
 )
 
 // Stages that are replaced get the new local files, although a step in Rescue or Rollback may be meant to put
-// back the old ones. The run warns if such a step runs.
-
-func (c *comparison) rescuesAmong(steps []stepid.Step) stepid.Values {
-	values := stepid.Values{}
-	values.Add(slices.DeleteFunc(steps, func(s stepid.Step) bool { return !s.Rescues }), c.run.started)
-	return values
-}
+// back the old ones.
+//
+// Invariant: if its host enters a rescue, the run fails at its end, and saves the old values.
 
 // noteRescues precedes a replacement.
-func (c *comparison) noteRescues() {
-	var old, now []stepid.Step
-	for stage := c.at + 1; stage < len(c.done); stage++ {
-		old = append(old, listedSteps(c.last, stage)...)
-	}
-	for stage := range c.renewed.Stages {
-		now = append(now, listedSteps(c.renewed.Play, stage)...)
-	}
-	c.changedRescues = c.changedRescues.With(c.rescuesAmong(old).Without(c.rescuesAmong(now)))
-}
-
-// warnOfRescues follows the stages of a build, even if a rollback has stopped them.
-func (b *builder) warnOfRescues() {
-	if len(b.changedRescues) == 0 {
+func (c *comparison) noteRescues(ctx context.Context) {
+	old, now := c.rescuesOf(c.last), c.rescuesOf(c.renewed.Play)
+	if len(stepid.Except(old.later, now.all)) == 0 {
 		return
 	}
-	for at := b.late.first; at < len(b.done); at++ {
-		c := comparison{builder: b, at: at}
-		ran := c.rescuesAmong(c.used(listedSteps(b.last, at))).FromLinesOf(b.changedRescues)
-		if len(ran) > 0 {
-			b.run.events.Warn(warning.LocalFile.Labelf("%s was built after the run had changed local files; if it needs their old content, read them outside Build", ran.Step()))
-		}
-	}
+	changed := c.changedIn(ctx, old, now, nil, func(b *sideBuild) stepList { return c.rescuesOf(b.Play) })
+	reason := "is in Rescue or Rollback, but has got a local file from after stage " + c.done[c.at].Name
+	c.early.replace(changed, old, now, reason, "for the old content, read the file outside Build; "+newContentHint)
+}
+
+// rescuesOf leaves out those of the built-in recipes, which restore from the host's own copies.
+func (c *comparison) rescuesOf(play *recipes.Play) (l stepList) {
+	c.addSteps(&l, play, func(stage int, _ bool) []stepid.Step {
+		return slices.DeleteFunc(listedSteps(play, stage), func(s stepid.Step) bool { return !s.Rescues || s.BuiltIn })
+	})
+	return l
 }

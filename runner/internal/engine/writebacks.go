@@ -23,9 +23,6 @@ type writeBacks struct {
 	replacedAfter string                // the stage that has outdated the running build, or ""
 	pending       []localWrite          // of that build's stages that have yet to run, in their order
 	found         map[string]localWrite // by path
-
-	targets  writeback.Reader    // the files that the running build's tasks name, as that has seen them
-	rewrites map[string]*rewrite // by path
 }
 
 type localWrite struct {
@@ -49,10 +46,10 @@ func (w *writeBacks) watch(play *recipes.Play, from int) {
 		earlier[old.key()] = append(earlier[old.key()], old)
 	}
 	w.pending = nil
-	w.readTargets(play, from)
+	files := writeback.Reader{}
 	for stage := max(from, 1); stage < len(play.Stages); stage++ { // the first cannot be replaced
 		for _, t := range program.OutlineOf(play.Context()).LocalTasks(stage) {
-			for _, write := range w.targets.WritesOf(t.Task) {
+			for _, write := range files.WritesOf(t.Task) {
 				now := localWrite{Write: write, step: t.Step, stage: stage, stageName: play.Stages[stage].Name}
 				now.original, now.changedBy = w.originalOf(write, earlier[now.key()])
 				w.pending = append(w.pending, now)
@@ -60,16 +57,6 @@ func (w *writeBacks) watch(play *recipes.Play, from int) {
 		}
 	}
 	w.replacedAfter = ""
-}
-
-// readTargets leaves out the last stage, since no step is replaced after it.
-func (w *writeBacks) readTargets(play *recipes.Play, from int) {
-	w.targets = writeback.Reader{}
-	for stage := from; stage < len(play.Stages)-1; stage++ {
-		for _, t := range program.OutlineOf(play.Context()).LocalTasks(stage) {
-			w.targets.Targets(t.Task)
-		}
-	}
 }
 
 // originalOf returns the content that a write may have been meant to restore, and the stage that changed it, or

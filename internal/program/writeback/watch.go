@@ -1,0 +1,133 @@
+package writeback
+
+import (
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hrun-dev/hrun/internal/localos/filestamp"
+)
+
+const (
+	maxEntries = 20000    // that one search looks at
+	maxContent = 32 << 20 // bytes that it keeps in memory
+)
+
+// Watch follows the local files that a run has changed, by their real paths. It shows a write-back that no
+// task declares.
+type Watch map[string]version
+
+// version is a file at some moment.
+type version struct {
+	info fs.FileInfo // nil once it is gone
+	body string      // empty if it is too large, or cannot be read
+}
+
+func (v version) isUnread() bool { return v.info != nil && v.body == "" && v.info.Size() > 0 }
+
+// Find adds the files that have changed since a time, at some paths or below them. The search is
+// limited, and starts with the nearest files.
+func (w Watch) Find(paths []string, since time.Time) {
+	var queue []string
+	for _, path := range paths {
+		queue = append(queue, realPath(path))
+	}
+	seen, room := map[string]bool{}, maxContent
+	for i := 0; i < len(queue); i++ {
+		path := queue[i]
+		info, err := os.Lstat(path)
+		switch {
+		case err != nil, seen[path], isIgnored(path):
+		case info.IsDir() && len(queue) < maxEntries:
+			queue = append(queue, entriesOf(path, maxEntries-len(queue))...)
+		case info.Mode().IsRegular() && filestamp.ChangedSince(path, since):
+			w[path] = version{info, read(path, min(maxSize, room)).body}
+			room -= len(w[path].body)
+		}
+		seen[path] = true
+	}
+}
+
+// realPath returns "" for a path that does not exist.
+func realPath(path string) string {
+	absolute, err := filepath.Abs(path)
+	if err != nil || path == "" {
+		return ""
+	}
+	resolved, _ := filepath.EvalSymlinks(absolute)
+	return resolved
+}
+
+// isIgnored is true for the root, which is only the default directory of scripts, and for the kernel's files.
+func isIgnored(path string) bool {
+	top, _, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
+	return top == "" || top == "proc" || top == "sys"
+}
+
+func entriesOf(dir string, limit int) (paths []string) {
+	entries, _ := os.ReadDir(dir) // the recipe cannot list it either
+	for _, e := range entries[:min(len(entries), limit)] {
+		paths = append(paths, filepath.Join(dir, e.Name()))
+	}
+	return paths
+}
+
+// Fate is what has happened to a file between two looks.
+type Fate int
+
+const (
+	Untouched Fate = iota
+	Rewritten      // with the same words; for a file that was not read, with the same size
+	Edited         // or removed
+)
+
+// Refresh looks at the files again, and returns their fates by path.
+func (w Watch) Refresh() map[string]Fate {
+	fates := map[string]Fate{}
+	for path, old := range w {
+		info, _ := os.Stat(path) // see [version]
+		now := version{info: info}
+		if !old.isUnread() {
+			now.body = read(path, maxSize).body
+		}
+		fates[path] = now.fateOf(old)
+		w[path] = now
+	}
+	return fates
+}
+
+func (v version) fateOf(old version) Fate {
+	switch {
+	case v.info == nil && old.info == nil:
+		return Untouched
+	case v.info == nil, old.info == nil:
+		return Edited
+	case old.isUnread() && v.info.Size() != old.info.Size():
+		return Edited
+	case v.body != old.body && !maps.Equal(countWords(v.body), countWords(old.body)):
+		return Edited
+	case v.body == old.body && os.SameFile(v.info, old.info) && v.info.ModTime().Equal(old.info.ModTime()):
+		return Untouched
+	}
+	return Rewritten
+}
+
+// Among returns the watched files that some paths lead to.
+func (w Watch) Among(paths []string) (found []string) {
+	for _, path := range paths {
+		resolved := realPath(path)
+		if _, watched := w[resolved]; watched {
+			found = append(found, resolved)
+		}
+	}
+	return found
+}
+
+// filter returns the sorted paths of some of the files.
+func (w Watch) filter(keep func(path string, v version) bool) []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(w)), func(path string) bool { return !keep(path, w[path]) })
+}
