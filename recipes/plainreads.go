@@ -2,6 +2,7 @@ package recipes
 
 import (
 	"go/token"
+	"os"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/program"
@@ -39,17 +40,23 @@ func (p *Play) readPaths() (all []string) {
 	return all
 }
 
-// unchangedReads returns the places of those reads whose files are all unchanged, in order.
+// unchangedReads returns the places of those reads whose files are all unchanged, in order. If none of them
+// exists, the build has read some other file.
 func (p *Play) unchangedReads(pkg string, text sourceText, unchanged map[string]bool) (places []token.Pos) {
 	if len(unchanged) == 0 {
 		return nil
 	}
 	isRecipe := func(typeName string) bool { return p.hasRecipe(pkg, typeName) }
 	for at, paths := range p.plainReads(text, isRecipe) {
-		if !slices.ContainsFunc(paths, func(path string) bool { return !unchanged[path] }) {
+		if !slices.ContainsFunc(paths, func(path string) bool { return !unchanged[path] }) && slices.ContainsFunc(paths, isPresent) {
 			places = append(places, at)
 		}
 	}
 	slices.Sort(places)
 	return places
+}
+
+func isPresent(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
 }

@@ -21,6 +21,7 @@ type Cache struct {
 
 	reach
 	assignments assignments
+	changes     []located
 }
 
 // guarded is code that runs only once.
@@ -179,6 +180,6 @@ func (t trace) cacheOf(code guarded, r reach) Cache {
 	})
 	return Cache{
 		At: t.callAt(code.from, false), Calls: cached.calls(), Owner: code.owner, Tested: code.tested,
-		StagesBefore: cached.stagesBeforeUse(), reach: r, assignments: t.assignments(),
+		StagesBefore: cached.stagesBeforeUse(), reach: r, assignments: t.assignments(), changes: t.processChanges(),
 	}
 }

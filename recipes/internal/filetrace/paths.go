@@ -3,7 +3,6 @@ package filetrace
 import (
 	"go/ast"
 	"go/token"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -28,7 +27,7 @@ type Inputs struct {
 
 // Paths returns the files that the cache may read. Complete is false if it may read others.
 func (c Cache) Paths(in Inputs) (paths []string, complete bool) {
-	e := evaluator{assignments: c.assignments, reach: c.reach, Inputs: in}
+	e := evaluator{assignments: c.assignments, reach: c.reach, changes: c.changes, Inputs: in}
 	for _, read := range c.reads {
 		call := read.expr.(*ast.CallExpr)
 		args := call.Args
@@ -36,7 +35,7 @@ func (c Cache) Paths(in Inputs) (paths []string, complete bool) {
 			args = args[:min(len(args), 1)]
 		}
 		for _, arg := range args {
-			paths = append(paths, e.evaluate(arg, read.around)...)
+			paths = append(paths, e.path(arg, read.around)...)
 		}
 	}
 	count := len(paths)
@@ -107,8 +106,9 @@ type evaluator struct {
 	assignments
 	reach
 	Inputs
-	within []name // the variables that are being evaluated
-	strict bool   // it must not miss a value, so it takes only those that nothing else can set
+	changes []located // see [trace.processChanges]
+	within  []name    // the variables that are being evaluated
+	strict  bool      // it must not miss a value, so it takes only those that nothing else can set
 }
 
 // evaluate returns the texts that an expression may have, at least one.
@@ -173,19 +173,23 @@ func (e evaluator) variable(v name) (texts []string) {
 	return texts
 }
 
-func (e evaluator) call(call *ast.CallExpr, around []ast.Node) []string {
+func (e evaluator) call(call *ast.CallExpr, around []ast.Node) (texts []string) {
 	f, qualified := call.Fun.(*ast.SelectorExpr)
 	switch {
 	case !qualified:
 		return nil
 	case typeName(f) == "filepath.Join", typeName(f) == "path.Join":
 		return e.combine(call.Args, around, func(a, b string) string { return filepath.Join(a, b) })
-	case typeName(f) == "os.Getenv":
-		return e.combine(call.Args, around, func(_, key string) string { return os.Getenv(key) })
+	case typeName(f) == "os.Getenv" && len(call.Args) == 1:
+		for _, key := range e.evaluate(call.Args[0], around) {
+			texts = append(texts, e.environment(key)...)
+		}
+	case typeName(f) == "os.Getwd":
+		return []string{"."}
 	case f.Sel.Name == "Path" && e.isOfHrun(e.of(f.X, around)):
 		return e.combine(call.Args, around, func(_, path string) string { return e.besideSource(path) })
 	}
-	return nil
+	return texts
 }
 
 func (e evaluator) besideSource(path string) string {

@@ -28,6 +28,13 @@ func TestPathsOfAPlainRead(t *testing.T) {
 		build + `var end string; if r.Prod { end = ".prod" }; os.ReadFile("a" + end) }`: "",
 		build + `r = r.other(); os.ReadFile(r.Dir) }`:                                   "",
 		build + `os.ReadFile(r.Dir); Recipe{Dir: "b"}.Build(p) }`:                       "",
+		build + `os.Chdir(r.Dir); os.ReadFile("a") }`:                                   "a /dir/a",
+		build + `os.Chdir(find()); os.ReadFile("a") }`:                                  "",
+		build + `os.Chdir(find()); os.ReadFile("/a") }`:                                 "/a",
+		build + `os.ReadFile("a") }; func main() { os.Chdir(find()) }`:                  "a",
+		build + `os.Setenv("TOP_", "/b"); os.ReadFile(os.Getenv("TOP_") + "/a") }`:      "/a /b/a",
+		build + `os.Setenv("TOP_", find()); os.ReadFile(os.Getenv("TOP_")) }`:           "",
+		build + `os.Setenv("B", find()); os.ReadFile(os.Getenv("TOP_") + "/a") }`:       "/a",
 		`func (r Recipe) load() { os.ReadFile(r.Dir) }`:                                 "",
 		`func (r Role) On(h *recipes.Host) { os.ReadFile(r.Dir) }`:                      "",
 	} {

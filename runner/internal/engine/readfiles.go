@@ -21,7 +21,7 @@ func (b *builder) watchReads(play *recipes.Play) {
 	for _, path := range outline.ReadPaths() {
 		_, watched := b.readFiles[path]
 		info, err := os.Stat(path)
-		if !watched && err == nil && info.Mode().IsRegular() {
+		if !watched && (err != nil || info.Mode().IsRegular()) {
 			b.readFiles[path] = filestamp.Take(path)
 		}
 	}
