@@ -73,8 +73,9 @@ func (p *Play) keepsFieldsOf(typeName string) bool {
 	})
 }
 
-// fieldValues returns the strings that the play's recipes have in a field of their own.
+// fieldValues returns the strings that the play's recipes, or its Go role, have in a field of their own.
 func (p *Play) fieldValues(name string) (values []string) {
+	values = slices.Clone(program.OutlineOf(p.Context()).RoleFields[name])
 	for _, r := range p.built {
 		for field, value := range structOf(r.Recipe).Fields() {
 			if field.Name == name && value.Kind() == reflect.String {

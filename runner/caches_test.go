@@ -1,6 +1,8 @@
 package runner_test
 
 import (
+	"encoding/base64"
+	"fmt"
 	"os"
 	"strings"
 	"sync"
@@ -84,4 +86,49 @@ func TestParameterInPlaceOfACachedFile(t *testing.T) {
 		a := withOldVersion(t)
 		a.expectVersion(&defaultVersion{Dir: a.dir, Version: version}, version, version == "old")
 	}
+}
+
+// encodedVersion has a step that shows neither content.
+type encodedVersion struct{ Dir, encoded string }
+
+func (r *encodedVersion) Build(p *recipes.Play) error {
+	addVersionStage(p, r.Dir)
+	if r.encoded == "" {
+		r.encoded = base64.StdEncoding.EncodeToString(recipes.Must(os.ReadFile(r.Dir + "/VERSION")))
+	}
+	return p.On("web", recipes.RoleFunc(func(h *recipes.Host) error {
+		h.Do(file.Content{Path: r.Dir + "/out/app", Body: r.encoded})
+		return nil
+	}))
+}
+
+func TestCachedFileInAnotherEncodingFails(t *testing.T) {
+	a := withOldVersion(t)
+	a.expectStale(a.client.Apply(t.Context(), &encodedVersion{Dir: a.dir}))
+	a.expectVersion(&encodedVersion{Dir: a.dir}, "bmV3", false)
+}
+
+func TestCachedFileThatIsFirstReadAfterItsStage(t *testing.T) {
+	a := newArtifact(t, nil)
+	a.expectVersion(&encodedVersion{Dir: a.dir}, "bmV3", true)
+}
+
+// computedVersion has a path that its source does not show.
+type computedVersion struct{ Dir, computed string }
+
+func (r *computedVersion) Build(p *recipes.Play) error {
+	addVersionStage(p, r.Dir)
+	if r.computed == "" {
+		r.computed = string(recipes.Must(os.ReadFile(fmt.Sprintf("%s/VERSION", r.Dir))))
+	}
+	return p.On("web", recipes.RoleFunc(func(h *recipes.Host) error {
+		h.Do(file.Content{Path: r.Dir + "/out/app", Body: r.computed})
+		return nil
+	}))
+}
+
+func TestCachedFileThatOnlyItsStepNamesFails(t *testing.T) {
+	a := withOldVersion(t)
+	a.expectStale(a.client.Apply(t.Context(), &computedVersion{Dir: a.dir}))
+	a.expectVersion(&computedVersion{Dir: a.dir}, "new", true)
 }

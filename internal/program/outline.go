@@ -33,8 +33,9 @@ type Outline struct {
 
 	ListedAfter func(earlier, line string) bool // reports whether a line uses a directory that is listed after an earlier line
 
-	Caches    func() []cachedfile.Cache // that the source of its steps shows
-	ReadPaths func() []string           // of the local files that this source reads, as far as it names them
+	Caches     func() []cachedfile.Cache // that the source of its steps shows
+	ReadPaths  func() []string           // of the local files that this source reads, as far as it names them
+	RoleFields map[string][]string       // the strings that a Go role has bound, by the names of their fields
 
 	Timeline Timeline
 	Callers  map[Caller]bool // that have added a stage, or a Go role's task in YAML

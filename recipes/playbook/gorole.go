@@ -242,6 +242,7 @@ func (r *goRole) Build(a interp.Arrival) (*interp.GoWork, error) {
 	work := &interp.GoWork{Assigned: b.assigned, Warnings: b.play.Warnings, Tags: b.tagsOf, Place: r.placeOf, YAML: b.yamlOf, Expand: b.expand}
 	work.HoldsFile = b.holdsFile
 	work.Caches = b.caches
+	work.ReadPaths = b.readPaths
 	work.ListedAfter = b.listedAfter
 	work.Secrets = secret.Convert(slices.Concat(b.play.KnownSecrets(), b.play.Concealed()), sh.Secret.Reveal)
 	faults = append(faults, b.needs(work), b.lower(work))
@@ -339,7 +340,27 @@ func noteCaller(h *recipes.Host, caller program.Caller) {
 func (b *building) caches() []cachedfile.Cache {
 	b.role.running.Lock()
 	defer b.role.running.Unlock()
-	return program.OutlineOf(b.play.Context()).Caches()
+	outline := program.OutlineOf(b.play.Context())
+	if outline.RoleFields == nil {
+		outline.RoleFields = b.boundStrings()
+	}
+	return outline.Caches()
+}
+
+func (b *building) boundStrings() map[string][]string {
+	all := map[string][]string{}
+	for _, f := range b.bound {
+		if f.Value.Kind() == reflect.String {
+			all[f.Field.Name] = append(all[f.Field.Name], f.Value.String())
+		}
+	}
+	return all
+}
+
+func (b *building) readPaths() []string {
+	b.role.running.Lock()
+	defer b.role.running.Unlock()
+	return program.OutlineOf(b.play.Context()).ReadPaths()
 }
 
 func (b *building) listedAfter(earlier, line string) bool {

@@ -17,6 +17,11 @@ func TestGoRoleWhoseCommandPrintsAnOldFile(t *testing.T) {
 		piped("cat bui*"),
 		piped("sed -n 1p built"),
 		piped("awk NF built"),
+		piped("uniq built"),
+		piped("echo built | xargs cat"),
+		piped("cat built | tee copy"),
+		piped("echo ' ~ lookup('file', 'built') ~ '"),
+		piped("expr ' ~ lookup('file', 'built') ~ '"),
 		"lookup('pipe', 'grep new built', errors='ignore') or 'none'",
 		"lookup('ansible.builtin.pipe', '/bin/cat ' ~ (playbook_dir ~ '/built') | quote)",
 		"query('lines', 'cat built') | first",
@@ -46,17 +51,16 @@ func TestGoRoleWhoseCommandKeepsItsAnswer(t *testing.T) {
 		want  string
 		warns bool
 	}{
-		piped("cat count"):                            {"1", false},
-		piped("uniq count"):                           {"1", false},
-		piped("sed s/.../x/ built"):                   {"x", false},
-		piped("grep old built"):                       {"old", true},
-		piped("grep -c . built"):                      {"1", false},
-		piped("date +%Y") + " | length":               {"4", false},
-		piped("openssl rand -hex 2 | wc -l | tr 0 1"): {"1", false},
-		piped("echo built | xargs cat"):               {"old", true},
-		piped("ls roles"):                             {"app", true},
-		piped("uniq built"):                           {"old", true},
-		piped("whoami") + " is string | int":          {"1", false},
+		piped("cat count"):                             {"1", false},
+		piped("uniq count"):                            {"1", false},
+		piped("sed s/.../x/ built"):                    {"x", false},
+		piped("grep -c . built"):                       {"1", false},
+		piped("date +%Y") + " | length":                {"4", false},
+		piped("openssl rand -hex 2 | wc -l | tr 0 1"):  {"1", false},
+		piped("uniq built | wc -l"):                    {"1", false},
+		piped("expr same #' ~ 999999999 | random ~ '"): {"same", true},
+		piped("ls roles"):                              {"app", true},
+		piped("whoami") + " is string | int":           {"1", false},
 	} {
 		t.Run(expression, func(t *testing.T) {
 			l := newShipperLab(t, buildAndShipName, "a")
@@ -150,4 +154,38 @@ func TestGoRoleWhoseTaskRunsTheCommand(t *testing.T) {
 		s.Do(s.build())
 		playbook.Task(s.Host, fmt.Sprintf(`copy: {dest: %s/a/app, content: "{{ %s }}"}`, s.dir, piped("uniq built")))
 	}, "a").ships("\nroles: [app]", "new", false)
+}
+
+func TestGoRoleWhoseCommandFailsWithTheNewFile(t *testing.T) {
+	l := newShipperLab(t, buildAndShipName, "a")
+	l.fails("out of date", l.play(withAppName(piped("grep old built"))))
+}
+
+func TestGoRoleWhoseCommandIsAScript(t *testing.T) {
+	play := withAppName(piped("sh bin/version.sh"))
+	for _, script := range []string{"cat built", `cat "$(dirname "$0")/../built"`, "top=.; cat $top/built"} {
+		t.Run(script, func(t *testing.T) {
+			l := newShipperLab(t, buildAndShipName, "a")
+			l.write("bin/version.sh", script)
+			l.refusesOldFile(play)
+		})
+	}
+	t.Run("that writes", func(t *testing.T) {
+		l := newShipperLab(t, buildAndShipName, "a")
+		l.write("bin/version.sh", "printf x >>calls; cat built")
+		l.refusesOldFile(play)
+		l.expect(l.read("calls"), "xx")
+	})
+	t.Run("whose file gets the same content", func(t *testing.T) {
+		l := newShipperLab(t, buildAndShipName, "a")
+		l.write("built", "new\n")
+		l.write("bin/version.sh", "cat built; echo $$")
+		l.apply(l.play(play))
+	})
+	t.Run("that counts", func(t *testing.T) {
+		l := newShipperLab(t, buildAndShipName, "a")
+		l.write("bin/version.sh", "n=$(cat count); expr $n + 1 | tee count")
+		l.apply(l.play(play))
+		l.expect(l.read("a/app")+l.read("count"), "22")
+	})
 }

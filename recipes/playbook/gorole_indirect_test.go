@@ -120,7 +120,7 @@ func TestGoRoleWhoseCommandPrintsACounter(t *testing.T) {
 func TestGoRoleWhoseBranchHasEffects(t *testing.T) {
 	const play = "\nroles: [app]"
 	// After a script, further calls look for typed tasks that differ.
-	for kind, maxCalls := range map[string]int64{"built before": 2, "built inside": 2, "added once": 5, "typed change": 2} {
+	for kind, maxCalls := range map[string]int64{"built before": 2, "built inside": 3, "added once": 5, "typed change": 2} {
 		t.Run(kind, func(t *testing.T) {
 			var calls atomic.Int64
 			l := withVisibleRead(newLab(t, "a"), func(s shipper) {
@@ -144,10 +144,13 @@ func TestGoRoleWhoseBranchHasEffects(t *testing.T) {
 					return nil
 				})
 			})
-			l.ships(play, "old", true)
-			if n := calls.Load(); n > maxCalls {
+			l.fails("out of date", l.play(play))
+			l.expect(l.read("a/app"), "")
+			if n := calls.Swap(0); n > maxCalls {
 				t.Errorf("the function has had %d calls", n)
 			}
+			l.apply(l.play(play))
+			l.expect(l.read("a/app"), "new")
 		})
 	}
 }
@@ -166,7 +169,7 @@ func TestGoRoleWhoseBranchHasEffectsAndHidesItsFile(t *testing.T) {
 	})
 	l.ships(withAppName("lookup('file', 'count', errors='ignore') or 'none'"), "none", false)
 	l.write("built", "old")
-	l.ships(withAppName("lookup('file', 'built')"), "old", true)
+	l.fails("out of date", l.play(withAppName("lookup('file', 'built')")))
 }
 
 func TestGoRoleWhoseBranchHasEffectsAndATemplate(t *testing.T) {
@@ -183,8 +186,8 @@ func TestGoRoleWhoseBranchHasEffectsAndATemplate(t *testing.T) {
 		})
 	}, "a")
 	l.write("roles/app/templates/conf.j2", "{{ app_conf }}")
-	l.ships("\nroles: [app]", "old", true)
-	if n := calls.Load(); n > 3 {
+	l.refusesOldFile("\nroles: [app]")
+	if n := calls.Load(); n > 6 {
 		t.Errorf("the function has had %d calls", n)
 	}
 }
@@ -340,4 +343,57 @@ func TestGoRoleWhoseTasksHaveNoNames(t *testing.T) {
 			}
 		}, "a").ships(play, "old", false)
 	})
+}
+
+func TestGoRoleWhoseBranchHasEffectsAndNoStepNamesItsFile(t *testing.T) {
+	var calls atomic.Int64
+	newShipperLab(t, func(s shipper) {
+		s.After(s.Task(s.run("echo new | tee bui*")), func(h *recipes.Host, _ recipes.Result) error {
+			calls.Add(1)
+			playbook.Task(h, s.shell("echo "+s.text+" >a/app"))
+			return nil
+		})
+	}, "a").refusesOldFile("\nroles: [app]")
+}
+
+func TestGoRoleWhoseBranchHasEffectsAndIsRight(t *testing.T) {
+	for kind, want := range map[string]string{"count": "old", "result": "old", "own number": "1"} {
+		t.Run(kind, func(t *testing.T) {
+			var calls atomic.Int64
+			l := withVisibleRead(newLab(t, "a"), func(s shipper) {
+				s.After(s.Task(s.run("cat built")), func(h *recipes.Host, r recipes.Result) error {
+					if r.Stdout == "" {
+						return nil
+					}
+					texts := map[string]any{"count": s.text, "result": r.Stdout, "own number": calls.Add(1)}
+					if kind == "count" {
+						h.Do(s.write("built", s.text+"er"))
+					} else {
+						h.Do(s.build())
+					}
+					playbook.Task(h, s.shell(fmt.Sprint("echo ", texts[kind], " >a/app")))
+					return nil
+				})
+			})
+			l.apply(l.play("\nroles: [app]"))
+			l.expect(l.read("a/app"), want)
+		})
+	}
+}
+
+func TestGoRoleThatCountsAndBuildsOverSSH(t *testing.T) {
+	for _, kind := range []string{"file", "number"} {
+		t.Run(kind, func(t *testing.T) {
+			l := withShipper(newAliasLab(t), func(s shipper) {
+				playbook.Task(s.Host, s.shell(fmt.Sprintf("echo %d >count; echo new >built", s.count+1)))
+				playbook.Task(s.Host, "copy: {content: '"+map[string]string{"file": s.text, "number": fmt.Sprint(s.count)}[kind]+"', dest: "+s.dir+"/a/app}")
+			})
+			l.write("count", "100")
+			if kind == "file" {
+				l.refusesOldFile("\nroles: [app]")
+			} else {
+				l.ships("\nroles: [app]", "100", true)
+			}
+		})
+	}
 }

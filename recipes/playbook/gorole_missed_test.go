@@ -71,3 +71,36 @@ func TestGoRoleWhoseFileAnEarlierTaskMakes(t *testing.T) {
 		})
 	}
 }
+
+func TestGoRoleThatLoopsOverItsFirstLines(t *testing.T) {
+	l := newShipperLab(t, func(s shipper) {
+		s.Do(s.build())
+		for line := range strings.Lines(s.text) {
+			s.Do(s.ship(line))
+		}
+	}, "a")
+	l.write("built", "")
+	l.fails("has not run", l.play("\nroles: [app]"))
+	l.ships("\nroles: [app]", "new", false)
+}
+
+func TestGoRoleThatListsBeforeItAddsItsBuild(t *testing.T) {
+	l := newShipperLab(t, func(s shipper) {
+		paths := recipes.Must(filepath.Glob(s.dir + "/*.conf"))
+		s.Do(s.run("echo new >app.conf"))
+		for _, path := range paths {
+			s.Do(file.Upload{Path: s.dir + "/a/app", Source: recipes.Must(file.Local(path))})
+		}
+	}, "a")
+	l.fails("has not run", l.play("\nroles: [app]"))
+	l.ships("\nroles: [app]", "new", false)
+}
+
+func TestGoRoleThatChoosesAStepWithoutItsNewFile(t *testing.T) {
+	newShipperLab(t, func(s shipper) {
+		s.Do(s.build())
+		if s.text == "new" {
+			s.Do(s.ship("upgraded"))
+		}
+	}, "a").ships("\nroles: [app]", "", true)
+}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/facts"
 	"github.com/hrun-dev/hrun/recipes/playbook"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -422,12 +423,72 @@ func TestGoRoleRunsItsLookupOnce(t *testing.T) {
 	l.expect(l.read("calls"), "piped")
 }
 
-func TestGoRoleWhoseLookupCannotBeRepeated(t *testing.T) {
-	l := newShipperLab(t, func(s shipper) { s.Do(s.build(), s.ship(s.state.Name)) }, "a")
-	l.apply(l.play("\nroles: [{role: app, app_name: \"{{ lookup('pipe', 'echo piped #' ~ lookup('file', 'built')) }}\"}]"))
-	l.expect(l.read("a/app"), "piped")
-	if got := fmt.Sprint(l.warnings()); !strings.Contains(got, "needs a new fact or lookup") {
-		t.Errorf("the warnings are %q", got)
+func TestGoRoleWhoseLookupHasNewTermsAndTheSameAnswer(t *testing.T) {
+	newShipperLab(t, buildAndShipName, "a").ships(withAppName("lookup('pipe', 'echo piped #' ~ lookup('file', 'built'))"), "piped", false)
+}
+
+func TestGoRoleWhoseNewBuildNeedsALookup(t *testing.T) {
+	play := withAppName("lookup('pipe', 'touch asked') if lookup('file', 'built') == 'new' else 'none'")
+	t.Run("old file", func(t *testing.T) {
+		newShipperLab(t, func(s shipper) { s.Do(s.build(), s.ship(s.text)) }, "a").refusesOldFile(play)
+	})
+	t.Run("constant", func(t *testing.T) {
+		newShipperLab(t, func(s shipper) { s.Do(s.build(), s.ship("one")) }, "a").ships(play, "one", true)
+	})
+}
+
+func (s shipper) ask(probe string) (string, bool) {
+	parse := func(printed string) (string, error) { return strings.TrimSpace(printed), nil }
+	return facts.Fact[string]{Name: probe, Probe: sh.Script(probe), Parse: parse}.Of(s.Host)
+}
+
+func TestGoRoleWhoseNewBuildNeedsAFact(t *testing.T) {
+	const play = "\nroles: [app]"
+	t.Run("old file", func(t *testing.T) {
+		newShipperLab(t, func(s shipper) {
+			if text, known := s.ask("echo " + s.text); known {
+				s.Do(s.run("echo new | tee bui*"), s.ship(text))
+			}
+		}, "a").refusesOldFile(play)
+	})
+	t.Run("count", func(t *testing.T) {
+		newShipperLab(t, func(s shipper) {
+			if next, known := s.ask(fmt.Sprint("expr 1 + ", s.count)); known {
+				s.Do(s.write("count", next), s.ship(next))
+			}
+		}, "a").ships(play, "2", false)
+	})
+	t.Run("about a later step", func(t *testing.T) {
+		newShipperLab(t, func(s shipper) {
+			if s.text == "new" {
+				s.ask("cat " + s.dir + "/a/app")
+			}
+			s.Do(s.build(), s.ship("one"))
+		}, "a").ships(play, "one", true)
+	})
+}
+
+func TestGoRoleThatTakesASampleBeforeATypedChange(t *testing.T) {
+	for _, kind := range []string{"file", "sample"} {
+		t.Run(kind, func(t *testing.T) {
+			l := newShipperLab(t, func(s shipper) {
+				var previous []byte
+				s.After(s.Task(command.Read{Name: "ask", Script: "true"}), func(*recipes.Host, recipes.Result) error {
+					previous, _ = os.ReadFile(s.dir + "/built")
+					return nil
+				})
+				s.After(s.Task(s.write("built", "new")), func(h *recipes.Host, _ recipes.Result) error {
+					h.Do(s.ship(map[string]string{"file": s.text, "sample": string(previous)}[kind]))
+					return nil
+				})
+			}, "a")
+			if kind == "file" {
+				l.refusesOldFile("\nroles: [app]")
+				return
+			}
+			l.apply(l.play("\nroles: [app]"))
+			l.expect(l.read("a/app"), "old")
+		})
 	}
 }
 

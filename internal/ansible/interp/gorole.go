@@ -90,7 +90,10 @@ type GoWork struct {
 
 	// See [program.Outline].
 	Caches      func() []cachedfile.Cache
+	ReadPaths   func() []string
 	ListedAfter func(earlier, line string) bool
+
+	outdated map[string]string // see [vars.Frozen.Outdated]
 }
 
 // NotCompiledError says that a playbook uses a Go role that the program lacks.
@@ -168,6 +171,9 @@ func (w *walker) build(sc *scope, a Arrival) (*GoWork, error) {
 		w.run.conceal(secret)
 	}
 	w.run.vars.Mask(work.Assigned)
+	if a.frozen == nil && w.check == nil && work.Caches != nil { // see [call.watchRole] for the others
+		stepListOf(work).watchCaches(w)
+	}
 	return work, err
 }
 
@@ -200,11 +206,14 @@ func (c *call) buildKnowing(a Arrival) (*GoWork, error) {
 		if err != nil {
 			return nil, err
 		}
+		if c.isCertain() { // they hold for the rest of the run
+			c.run.with(c.host, func(h *hostState) { h.goFacts = a.Facts })
+		}
 	}
 	return nil, invalidError{fmt.Errorf("the role still asks for new facts after %d rounds", maxFactRounds)}
 }
 
-// gatherFor adds the facts that a role needs to those that are known. They hold for the rest of the run.
+// gatherFor adds the facts that a role needs to those that are known.
 func (c *call) gatherFor(work *GoWork, known map[string]string) (map[string]string, error) {
 	own := *c
 	own.scope = c.scope.enter(&project.Keywords{Place: c.task.Place, Become: becomes(work)})
@@ -225,9 +234,6 @@ func (c *call) gatherFor(work *GoWork, known map[string]string) (map[string]stri
 			return nil, err
 		}
 		found[name] = o.Before
-	}
-	if c.isCertain() {
-		c.run.with(c.host, func(h *hostState) { h.goFacts = found })
 	}
 	return found, nil
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/localos/readcount"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/program/cachedfile"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/internal/program/writeback"
 )
@@ -28,7 +27,8 @@ type builtSteps struct {
 	branch  *takenBranch // nil for those of the role
 	sampled bool         // it may use a value of an earlier branch, which a new build cannot repeat
 
-	// If a new build would repeat a side effect of a branch, it is only made for a typed task that follows a script.
+	// If a new build would repeat a side effect of a branch, it is only made for a typed task that follows a script,
+	// or by [builtSteps.outdatesDespiteEffects].
 	hasEffects bool
 	holdsFile  bool // see [GoWork.HoldsFile]; a nested branch has that of the outermost
 	scripts    int  // [builtRole.scripts] as of the last new build
@@ -37,6 +37,9 @@ type builtSteps struct {
 	latest   stepList // from the last one that has succeeded
 	buildErr error    // of the last one
 	untested bool     // a step may have written a file since latest
+
+	spare  stepList // see [builtSteps.replaySpare]
+	spared int      // [builtRole.changes] as of that
 
 	suspect  stepid.Values // new in latest, perhaps only because of the clock or by chance
 	stale    stepid.Values // those that further builds have confirmed
@@ -61,6 +64,15 @@ type builtRole struct {
 	taken []*takenBranch
 	own   *builtSteps
 
+	scope      *scope
+	arrival    Arrival // of the new builds
+	incomplete bool    // the last of them lacks a fact, or a lookup with effects
+	lacksFacts *GoWork // such a build, until [builtRole.gather]
+	follow     func()  // repeats the comparison after the last change
+
+	reads   []string // see [GoWork.ReadPaths]; only for a branch with side effects
+	writers []writer
+
 	conceal func(string)
 	missed  stepList // see gorole_missed.go
 
@@ -73,6 +85,7 @@ type builtRole struct {
 	awaited *goStep         // a delegated step that it has skipped, and another host may be running; may be nil
 	remote  bool            // the current task does not have a local connection
 	inDoubt bool            // such a task has counted
+	counted map[string]bool // the words that such a task has written for that
 	counts  map[string]bool // the words that a new build has because the role rewrites a file from its content
 }
 
@@ -113,14 +126,20 @@ func (c *call) watchRole(work *GoWork, first Arrival, seen int64) *builtSteps {
 	if first.frozen == nil {
 		return nil
 	}
-	c.run.cached.Refresh(work.Caches(), 0)
-	role := &builtRole{at: time.Now(), seen: seen, counts: map[string]bool{}, conceal: c.run.conceal}
-	sc, a := c.scope, c.repeatedArrival(first)
+	role := &builtRole{
+		at: time.Now(), seen: seen, counts: map[string]bool{}, counted: map[string]bool{}, conceal: c.run.conceal,
+		scope: c.scope, arrival: c.repeatedArrival(first), follow: func() {},
+	}
 	role.again = func() (*GoWork, error) {
-		a.frozen.Rewind(!role.keepsAnswers)
-		work, err := c.build(sc, a)
+		first.frozen.Rewind(!role.keepsAnswers)
+		work, err := c.build(role.scope, role.arrival)
+		work.outdated = maps.Clone(first.frozen.Outdated())
+		role.incomplete = len(work.Needs) > 0 || isUnknown(err)
 		switch {
-		case len(work.Needs) > 0, isUnknown(err): // as for a lookup with effects that has other terms now
+		case len(work.Needs) > 0:
+			role.lacksFacts = work
+			return nil, nil
+		case role.incomplete:
 			return nil, nil
 		case err != nil:
 			return nil, err
@@ -128,6 +147,12 @@ func (c *call) watchRole(work *GoWork, first Arrival, seen int64) *builtSteps {
 		return work, nil
 	}
 	role.own = newBuiltSteps(stepListOf(work), role)
+	role.own.watchCaches(c.walker)
+	role.keepSpare()
+	if role.spare != nil {
+		role.reads = work.ReadPaths()
+		c.run.cached.Add(role.reads)
+	}
 	return role.own
 }
 
@@ -141,14 +166,15 @@ func (c *call) watchBranch(code *goStep, r program.Result, first Arrival, steps 
 	b.branch = &takenBranch{code, b, r, c.repeatedArrival(first)}
 	b.sampled = slices.ContainsFunc(role.taken, func(t *takenBranch) bool { return t.step.Branch.Source.Samples })
 	role.taken = append(role.taken, b.branch)
-	b.hasEffects = slices.ContainsFunc(role.taken, (*takenBranch).hasEffects)
+	b.hasEffects = slices.ContainsFunc(role.taken, func(t *takenBranch) bool { return hasEffects(t.step.Branch) })
 	b.holdsFile = code.of.built.holdsFile || code.of.work.HoldsFile(code.Step)
+	b.watchCaches(c.walker)
 	return b
 }
 
 // hasEffects reports whether another call may do more than add work, or set a variable again.
-func (t *takenBranch) hasEffects() bool {
-	source := t.step.Branch.Source
+func hasEffects(branch *program.Branch) bool {
+	source := branch.Source
 	return !source.Pure && (!source.Idle || source.AddsUp)
 }
 
@@ -192,6 +218,9 @@ func followLocalFiles(w *walker, t *project.Task, sc *scope, o *outcome) {
 	if o.skipped && sc.keywords.DelegateTo != nil {
 		role.awaited = steps[0]
 	}
+	if use.writes && (role.awaited == steps[0] || sc.keywords.RunOnce != nil) {
+		role.noteWriter(w, t, steps[0], trialView(w, sc, nil))
+	}
 	remote := role.remote
 	role.remote = false // another host may run the next task for this one
 	moved := role.noteCount(w.countLocalChanges())
@@ -207,6 +236,20 @@ func followLocalFiles(w *walker, t *project.Task, sc *scope, o *outcome) {
 		role.scripts++
 		role.written = role.written || use.writes
 	}
+	task := endedTask{use: use, changed: changed, skipped: o.skipped, remote: remote}
+	role.follow = func() { task.compare(w, steps) }
+	role.follow()
+}
+
+// endedTask is one after which the control node has changed.
+type endedTask struct {
+	use                      fileUse
+	changed, skipped, remote bool
+}
+
+// compare takes the steps around the task.
+func (t endedTask) compare(w *walker, steps []*goStep) {
+	use, changed, role := t.use, t.changed, steps[0].of.built.role
 	for _, s := range steps {
 		b := s.of.built
 		if b.hasEffects {
@@ -215,7 +258,7 @@ func followLocalFiles(w *walker, t *project.Task, sc *scope, o *outcome) {
 		before, couldBuild := b.suspect, b.buildErr == nil
 		b.compare(w)
 		b.noteMissed(s.Step)
-		if o.skipped {
+		if t.skipped {
 			continue
 		}
 		if changed && use.anyFile {
@@ -229,10 +272,11 @@ func followLocalFiles(w *walker, t *project.Task, sc *scope, o *outcome) {
 			continue
 		}
 		counts := b.noteRewrite(w, s.Step, before)
-		if counts && remote {
+		if counts && t.remote {
 			b.unsure = b.unsure.With(b.suspect.Without(before))
 			b.excused = b.latest
 			role.inDoubt = true
+			maps.Copy(role.counted, b.values(stepList{b.work, []*program.Step{s.Step}}).NewWords(b.values(b.counterparts(s.Step))))
 		}
 		if !use.anyFile && (counts || changed && !use.writes) {
 			b.accept(b.suspect.Without(before))
@@ -296,13 +340,15 @@ func checkLocalFiles(c *call) error {
 		return nil
 	}
 	code, b := steps[0], steps[0].of.built
+	b.role.gather(c)
 	local := hasLocalConnection(c)
 	if !local && !code.endsChain || b.role.awaited != nil || c.scope.handler { // otherwise another host may just have counted with this step
 		b.role.noteCount(c.countLocalChanges())
 	}
 	use := fileUseOf(c.walker, c.task, c.scope)
-	if local && use.alwaysRuns && use.writes {
-		b.role.keepSpare()
+	mayBeHere := local || sharesKernel(c.driver) || len(b.role.writers) == 0 // only a round trip shows the kernel
+	if use.writes && (mayBeHere || use.fetches) {
+		b.role.noteWriter(c.walker, c.task, code, trialView(c.walker, c.scope, c.locals))
 	}
 	b.role.remote = !local && !use.fetches && c.run.actions[c.task.Module].run == nil
 	if local || b.role.changes > 0 {
@@ -331,14 +377,22 @@ func checkLocalFiles(c *call) error {
 	if b.hasEffects && b.role.changes > 0 && use.writes {
 		b.warnUnlessCurrent(c.walker, code)
 	}
-	b.warnOfCaches(c.walker, code)
+	err := b.checkCaches(c.walker, code)
+	if err != nil {
+		return err
+	}
+	return checkUntested(c, steps, use, local)
+}
+
+// checkUntested returns an error if the call sends a file, and the role cannot be built again.
+func checkUntested(c *call, steps []*goStep, use fileUse, local bool) error {
 	staysHere := local && c.scope.keywords.DelegateTo != nil
 	for _, s := range steps {
 		around := s.of.built
 		if !around.hasEffects && (use.anyFile || !use.writes) { // there may be no new build after this step
 			around.confirm(c.walker)
 		}
-		if around.untested && use.sends && !staysHere && !code.restores {
+		if around.untested && use.sends && !staysHere && !steps[0].restores {
 			return fmt.Errorf("the task may be out of date: the role may have changed a local file, and cannot read its files again: %v; "+
 				"clean up in its last step, or after the role", around.buildErr)
 		}
@@ -392,26 +446,16 @@ func warnOfOldFile(w *walker, s *goStep) {
 	w.notice(warning.LocalFile.Labelf("%s: this step may use a local file as it was before the role changed it", s.of.built.sourceLine(s.Step)))
 }
 
-// warnOfCaches only warns, since a role may cache a file so that all hosts get its old content.
-func (b *builtSteps) warnOfCaches(w *walker, s *goStep) {
-	if b.role.seen == 0 && b.role.changes == 0 {
-		return
-	}
-	caches := b.work.Caches()
-	w.run.cached.Refresh(caches, 0)
-	for _, cache := range caches {
-		line := b.sourceLine(s.Step)
-		if cache.Reaches(line) && w.run.cached.Judge(cache, stepid.Of(b.dataOf(b.work, s.Step)).Texts) != cachedfile.Current {
-			w.notice(warning.LocalFile.Labelf("%s may be out of date: %s", line, cache.Problem()))
-		}
-	}
-}
-
 // outdates reports whether a step is out of date. After a script, a typed task is if anything of its line
 // differs. Otherwise the step itself must differ, and by more than what the role counts. If the old content may be
 // right, it only warns.
 func (b *builtSteps) outdates(w *walker, s *goStep) bool {
-	if len(b.suspect) == 0 {
+	needsNew := b.role.changes > 0 && !s.restores
+	switch {
+	case needsNew && b.role.incomplete && b.hasLostContent(w, b.stepList, s.Step),
+		needsNew && b.hasEffects && b.outdatesDespiteEffects(w, s.Step):
+		return true
+	case len(b.suspect) == 0:
 		return false
 	}
 	own := b.values(stepList{b.work, []*program.Step{s.Step}})
@@ -423,7 +467,7 @@ func (b *builtSteps) outdates(w *walker, s *goStep) bool {
 	}
 	stale := b.staleAmong(w, b.values(b.counterparts(s.Step)))
 	certain := stale
-	if s.Kind != program.Task && b.role.inDoubt {
+	if s.Kind != program.Task && b.role.inDoubt && !b.holdsOtherFile(w, s.Step, stale) {
 		certain = stale.Without(b.unsure)
 	}
 	if !s.restores && b.exceedCounts(certain) {
@@ -433,6 +477,13 @@ func (b *builtSteps) outdates(w *walker, s *goStep) bool {
 		warnOfOldFile(w, s)
 	}
 	return false
+}
+
+// holdsOtherFile reports whether a step has the old content of another file than the role's counter.
+func (b *builtSteps) holdsOtherFile(w *walker, s *program.Step, stale stepid.Values) bool {
+	words := stale.NewWords(b.values(stepList{b.work, []*program.Step{s}}))
+	maps.DeleteFunc(words, func(word string, _ bool) bool { return b.role.counts[word] || b.role.counted[word] })
+	return len(words) > 0 && b.hasLostContent(w, b.stepList, s)
 }
 
 // exceedCounts reports whether some new values differ by more than what the role counts.

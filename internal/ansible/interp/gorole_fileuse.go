@@ -13,7 +13,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/inventory"
-	"github.com/hrun-dev/hrun/tasks/command"
 )
 
 // fileUse is what a task of a Go role may have to do with the local files that the role has read.
@@ -21,7 +20,6 @@ type fileUse struct {
 	writes, sends bool // see package localuse
 	anyFile       bool // it is delegated, in YAML or a script, as a step that builds something is
 	fetches       bool // it copies files from a host
-	alwaysRuns    bool
 }
 
 func fileUseOf(w *walker, t *project.Task, sc *scope) fileUse {
@@ -29,15 +27,13 @@ func fileUseOf(w *walker, t *project.Task, sc *scope) fileUse {
 	if s.Kind == program.Task {
 		e, _ := effect.Of(s.Task, "")
 		script := slices.ContainsFunc(e.Alters, func(r effect.Resource) bool { return r.Kind == effect.Anything })
-		_, always := s.Task.(command.Run)
-		return fileUse{writes: localuse.MayWrite(s.Task), sends: localuse.SendsFile(s.Task), anyFile: script || sc.keywords.DelegateTo != nil, alwaysRuns: always}
+		return fileUse{writes: localuse.MayWrite(s.Task), sends: localuse.SendsFile(s.Task), anyFile: script || sc.keywords.DelegateTo != nil}
 	}
 	use := fileUse{anyFile: true, fetches: fetches(t)}
 	switch m := w.run.modules[t.Module]; {
 	case m.Command:
 		script := writtenArgument(t, project.FreeForm) + writtenArgument(t, "cmd")
 		use.writes = script == "" || footprint.MayWrite(script)
-		use.alwaysRuns = writtenArgument(t, "creates")+writtenArgument(t, "removes") == ""
 	case t.Module != "file" && !m.Reports && w.run.actions[t.Module].run == nil:
 		use.writes = true
 		use.sends = writtenArgument(t, "content") != "" // a module reads its src late

@@ -6,7 +6,9 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/localos/localfile"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/cachedfile"
 	"github.com/hrun-dev/hrun/internal/program/localuse"
 )
 
@@ -22,13 +24,38 @@ func (b *builtSteps) noteMissed(changer *program.Step) {
 	for s := range program.Walk(b.steps...) {
 		known[b.sourceLine(s)] = true
 	}
-	missed := slices.DeleteFunc(withoutRescues(b.latest.work.Steps), func(s *program.Step) bool {
+	steps := withoutRescues(b.latest.work.Steps)
+	at := slices.IndexFunc(steps, func(s *program.Step) bool { return b.latest.sourceLine(s) == b.sourceLine(changer) })
+	made := b.role.madeFiles()
+	missed := slices.DeleteFunc(slices.Clone(steps), func(s *program.Step) bool {
 		line := b.latest.sourceLine(s)
-		return known[line] || !b.latest.alwaysSendsFile(s) || !b.work.ListedAfter(b.sourceLine(changer), line)
+		if known[line] || !b.latest.alwaysSendsFile(s) {
+			return true
+		}
+		follows := at >= 0 && slices.Index(steps, s) > at
+		sendsMade := follows && b.sendsAny(s, made)
+		return !sendsMade && !b.work.ListedAfter(b.sourceLine(changer), line)
 	})
 	if len(missed) > 0 {
 		b.role.missed = stepList{b.latest.work, missed}
 	}
+}
+
+// madeFiles returns the files that the last writer names, and that have been written since the role was built.
+func (r *builtRole) madeFiles() []string {
+	if len(r.writers) == 0 {
+		return nil
+	}
+	last := r.writers[len(r.writers)-1]
+	return slices.DeleteFunc(last.namedFiles(), func(path string) bool {
+		return slices.Contains(last.files, path) && !localfile.WrittenSince(path, r.at)
+	})
+}
+
+// sendsAny reports whether a step of the latest build has one of some files, or another that the run has written.
+func (b *builtSteps) sendsAny(s *program.Step, files []string) bool {
+	shown := func(path string) bool { return cachedfile.Shows(b.textsOf(b.latest, s), path) }
+	return localuse.WrittenSince(s.Task, b.role.at) || slices.ContainsFunc(files, shown)
 }
 
 // withoutRescues returns the steps that run if none fails, including those in blocks.

@@ -189,11 +189,16 @@ func (b *builtSteps) compare(w *walker) {
 	b.untested = false
 	switch {
 	case b.branch != nil || len(b.steps) == 0:
+	case b.role.lacksFacts != nil: // see [builtRole.gather]
 	case list.work == nil:
-		w.notice(warning.LocalFile.Labelf("%s: the role keeps its local files as it has read them, since another build needs a new fact or lookup", b.sourceLine(b.steps[0])))
+		b.warnOfNoBuild(w)
 	case list.size() != b.size():
 		w.notice(warning.LocalFile.Labelf("%s: the role has chosen its tasks by a local file that has changed since; that choice stands for this run", b.sourceLine(b.steps[0])))
 	}
+}
+
+func (b *builtSteps) warnOfNoBuild(w *walker) {
+	w.notice(warning.LocalFile.Labelf("%s: the role keeps its local files as it has read them, since another build needs a new fact or lookup", b.sourceLine(b.steps[0])))
 }
 
 // widen repeats the last comparison, now that more variables count.
@@ -247,12 +252,48 @@ func (b *builtSteps) lasting(w *walker, v stepid.Values) stepid.Values {
 	return v.Without(sampled)
 }
 
-// keepSpare precedes a change of the control node. If a branch takes a sample, it makes a build that has the
-// old files, and will take its samples when the new builds do. It then differs from those only by the files.
+// keepSpare follows the first build. If a branch takes a sample or has side effects, it makes a build that has the
+// old files, and will call the functions when the new builds do. It then differs from those only by the files.
 func (r *builtRole) keepSpare() {
-	samples := func(s *program.Step) bool { return s.Branch != nil && s.Branch.Source.Samples }
-	if r.spare == nil && len(r.own.only(samples).steps) > 0 {
+	varies := func(s *program.Step) bool {
+		return s.Branch != nil && (s.Branch.Source.Samples || hasEffects(s.Branch))
+	}
+	if len(r.own.only(varies).steps) > 0 {
+		r.keepsAnswers = true
 		r.spare, _ = r.again() // see fromSamples for a role without one
+		r.keepsAnswers, r.lacksFacts = false, nil
+	}
+}
+
+// replaySpare returns the steps as the spare build has them, or the zero value.
+func (b *builtSteps) replaySpare() stepList {
+	if b.spared == b.role.changes {
+		return b.spare
+	}
+	b.spared, b.spare = b.role.changes, stepList{}
+	if b.role.spare != nil {
+		b.spare, _ = b.replay(b.role.spare, nil) // it has no steps after an error
+	}
+	if slices.ContainsFunc(b.role.taken, func(t *takenBranch) bool { return t.step.Branch.Source.AddsUp }) {
+		b.role.spare = nil // further calls would add to the same variables
+	}
+	return b.spare
+}
+
+// gather precedes a step. It gets the facts that only a new build needs, and makes up for that comparison.
+func (r *builtRole) gather(c *call) {
+	for i := 0; i < maxFactRounds && r.lacksFacts != nil; i++ {
+		own := *c
+		own.scope = r.scope
+		facts, err := own.gatherFor(r.lacksFacts, r.arrival.Facts)
+		r.lacksFacts = nil
+		if err != nil { // it may be about what the later steps install
+			r.own.warnOfNoBuild(c.walker)
+			return
+		}
+		r.arrival.Facts = facts
+		r.changes++
+		r.follow()
 	}
 }
 
@@ -261,11 +302,7 @@ func (b *builtSteps) fromSamples(v stepid.Values) stepid.Values {
 	if !b.sampled {
 		return nil
 	}
-	addsUp := slices.ContainsFunc(b.role.taken, func(t *takenBranch) bool { return t.step.Branch.Source.AddsUp })
-	if b.role.spare == nil || addsUp {
-		return v
-	}
-	list, _ := b.replay(b.role.spare, nil)
+	list := b.replaySpare()
 	if list.work == nil {
 		return v
 	}

@@ -7,7 +7,10 @@ import (
 	"unicode"
 
 	"github.com/hrun-dev/hrun/internal/ansible/inputs"
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/cachedfile"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
 
@@ -16,8 +19,19 @@ import (
 // variableUse says that the steps in YAML with some text read a variable.
 type variableUse struct{ text, name string }
 
-// dataOf returns what the Go code has put into a step of some build, or nil.
+// dataOf returns what the Go code has put into a step of some build, or nil. The outdated answer of a lookup
+// makes a step differ, as the new answer would.
 func (b *builtSteps) dataOf(work *GoWork, s *program.Step) any {
+	data := b.ownDataOf(work, s)
+	for _, answer := range slices.Sorted(maps.Keys(work.outdated)) {
+		if data != nil && cachedfile.Quotes(stepid.Of(data).Texts, answer) {
+			data = []any{data, work.outdated[answer]}
+		}
+	}
+	return data
+}
+
+func (b *builtSteps) ownDataOf(work *GoWork, s *program.Step) any {
 	switch {
 	case s.Kind == program.Task:
 		return s.Task
@@ -86,11 +100,7 @@ func (b *builtSteps) noteIndirectUses(c *call, s *program.Step) bool {
 
 // namesReadBy returns the names that the templates of a call's arguments and files contain or compute.
 func namesReadBy(c *call) map[string]bool {
-	layers := c.layers(c.scope, c.locals)
-	layers.Ahead = true
-	layers.Record = nil
-	layers.Repeat = nil // a saved plan has its random values only for the task itself
-	view := c.run.vars.View(c.host, c.state, layers)
+	view := trialView(c.walker, c.scope, c.locals)
 	var templates []string
 	kind, sources := inputs.SourcesOf(c.run.modules[c.task.Module], c.task)
 	for _, n := range sources {
@@ -100,4 +110,13 @@ func namesReadBy(c *call) map[string]bool {
 		}
 	}
 	return view.NamesRead(valuesOfCall(c), templates...)
+}
+
+// trialView evaluates the arguments of a task without an effect on it.
+func trialView(w *walker, sc *scope, locals *jinja.Dict) *vars.View {
+	layers := w.layers(sc, locals)
+	layers.Ahead = true
+	layers.Record = nil
+	layers.Repeat = nil // a saved plan has its random values only for the task itself
+	return w.run.vars.View(w.host, w.state, layers)
 }

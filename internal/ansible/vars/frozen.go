@@ -4,7 +4,6 @@ import (
 	"unique"
 
 	"github.com/hrun-dev/hrun/internal/config/roster"
-	"github.com/hrun-dev/hrun/internal/localos/filestamp"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -22,7 +21,8 @@ type Frozen struct {
 	answers  map[string][]*frozenAnswer // in the order of their calls
 	repeated map[string]int             // how many of them, since Rewind
 
-	renews bool // see Rewind
+	renews   bool // see Rewind
+	outdated firsts[string]
 }
 
 type (
@@ -41,9 +41,11 @@ type (
 	frozenAnswer struct {
 		value   any
 		err     error
-		reads   []pluginRead               // of a filter or a test
-		stamps  map[string]filestamp.Stamp // of the files that a command names
-		renewed *frozenAnswer              // after those have changed; may be nil
+		reads   []pluginRead         // of a filter or a test
+		stamps  map[string]fileState // of the files that a command names
+		call    string               // of a lookup
+		writes  bool                 // its command has changed one of those files
+		renewed *frozenAnswer        // after they have changed; may be nil
 	}
 )
 
@@ -69,11 +71,15 @@ func (f *Frozen) Reset() {
 }
 
 // Rewind must precede each repetition of the evaluations, since equal calls may have had different answers.
-// With renew, a command that only reads gives its new answer once its files have changed.
+// With renew, a command gives its new answer once its files have changed.
 func (f *Frozen) Rewind(renew bool) {
 	clear(f.repeated)
-	f.renews = renew
+	f.renews, f.outdated = renew, nil
 }
+
+// Outdated returns the answers since Rewind that stand in for new ones, which hrun cannot get. Each has a text
+// that stays the same as long as the cause does.
+func (f *Frozen) Outdated() map[string]string { return f.outdated }
 
 func (f *Frozen) keepAnswer(call string, a *frozenAnswer) {
 	if f.answers == nil {

@@ -1,6 +1,7 @@
 package vars
 
 import (
+	"fmt"
 	"io/fs"
 	"os"
 	"slices"
@@ -13,12 +14,14 @@ import (
 	"github.com/hrun-dev/hrun/internal/effect/footprint"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/localos/filestamp"
+	"github.com/hrun-dev/hrun/internal/program/cachedfile"
 )
 
 // commandInputs is what the commands of a pipe or lines lookup read. The zero value is for any other lookup.
 type commandInputs struct {
-	files      []string // that they name, and that exist
+	files      []string // that they or their scripts name, and that exist
 	hidden     bool     // they may read more
+	writes     bool     // they name a file to write or remove
 	repeatable bool     // see [footprint.Repeatable]
 }
 
@@ -38,6 +41,10 @@ func (in *commandInputs) add(dir, command string) {
 	in.repeatable = in.repeatable && footprint.Repeatable(command)
 	work := controlnode.NewWork(dir).Script(command)
 	paths := slices.Concat(work.Reads, work.Mentions, work.Writes, work.Edits)
+	in.writes = in.writes || slices.ContainsFunc(slices.Concat(work.Writes, work.Edits), func(path string) bool { return path != os.DevNull })
+	if !in.repeatable && !ignoresFiles(command) {
+		paths = append(paths, cachedfile.Named(dir, command)...)
+	}
 	for _, r := range footprint.In(dir, command).Reads {
 		unlisted := r.Kind == effect.Anything || modeOf(r.Name).IsDir()
 		in.hidden = in.hidden || unlisted && !ignoresFiles(command)
@@ -45,7 +52,9 @@ func (in *commandInputs) add(dir, command string) {
 	}
 	for _, path := range paths {
 		mode := modeOf(path)
-		in.repeatable = in.repeatable && mode&fs.ModeNamedPipe == 0
+		if mode&fs.ModeNamedPipe != 0 { // a read empties it
+			in.repeatable, in.writes = false, true
+		}
 		if mode.IsRegular() && !slices.Contains(in.files, path) {
 			in.files = append(in.files, path)
 		}
@@ -67,19 +76,29 @@ func modeOf(path string) fs.FileMode {
 	return info.Mode()
 }
 
-func (in commandInputs) stamps() map[string]filestamp.Stamp {
-	stamps := map[string]filestamp.Stamp{}
+// fileState has a digest if a command should not run again for a file that was written with the same content.
+type fileState struct {
+	filestamp.Stamp
+	sum string
+}
+
+func (in commandInputs) stamps() map[string]fileState {
+	stamps := map[string]fileState{}
 	for _, path := range in.files {
-		stamps[path] = filestamp.Take(path)
+		state := fileState{Stamp: filestamp.Take(path)}
+		if !in.repeatable {
+			state.sum = cachedfile.Sum(path)
+		}
+		stamps[path] = state
 	}
 	return stamps
 }
 
-// changedSince returns the files that are new or have been written. A removal does not count.
-func (in commandInputs) changedSince(stamps map[string]filestamp.Stamp) []string {
+// changedSince returns the files that are new or have changed. A removal does not count.
+func (in commandInputs) changedSince(stamps map[string]fileState) []string {
 	return slices.DeleteFunc(slices.Clone(in.files), func(path string) bool {
-		stamp, existed := stamps[path]
-		return existed && stamp.Current()
+		old, existed := stamps[path]
+		return existed && (old.Current() || old.sum != "" && old.sum == cachedfile.Sum(path))
 	})
 }
 
@@ -91,23 +110,32 @@ func runAndFreeze(v *View, q request, key string, run func() ([]any, error)) ([]
 	in := inputsOf(v, q)
 	stamps := in.stamps()
 	found, err := run()
+	a := &frozenAnswer{value: found, err: err, stamps: stamps, call: key, writes: in.writes}
 	if !in.repeatable {
-		in = inputsOf(v, q)
-		for _, path := range in.changedSince(stamps) {
-			v.run.written.add(path, true)
+		after := inputsOf(v, q)
+		for _, path := range slices.Concat(in.files, after.files) {
+			if old, existed := stamps[path]; !existed || !old.Current() {
+				v.run.written.add(path, true)
+				a.writes = true
+			}
 		}
-		stamps = in.stamps()
+		a.stamps = after.stamps()
 	}
-	v.root.scope.Frozen.keepAnswer(key, &frozenAnswer{value: found, err: err, stamps: stamps})
+	v.root.scope.Frozen.keepAnswer(key, a)
+	v.root.scope.Frozen.keepAnswer(q.place(), a)
 	return found, err
 }
 
-// frozenLookup answers a lookup without repeating its effects; see [Frozen.Rewind].
+// place recognizes a call whose terms have changed.
+func (q request) place() string { return fmt.Sprint(q.at, q.plugin) }
+
+// frozenLookup answers a lookup in a repetition; see [Frozen.Rewind]. Ansible would run its command for each task.
+// Here it runs again only once a step has changed one of its files, and never if it is known to write.
 func frozenLookup(v *View, q request, key string) ([]any, error) {
 	f := v.root.scope.Frozen
-	a := f.nextAnswer(key)
+	a, atPlace := f.nextAnswer(key), f.nextAnswer(q.place())
 	if a == nil {
-		return nil, jinja.Unknown{Cause: "the lookup " + q.plugin}
+		return newLookup(v, q, key, atPlace)
 	}
 	in := inputsOf(v, q)
 	changed := in.changedSince(a.stamps)
@@ -115,17 +143,57 @@ func frozenLookup(v *View, q request, key string) ([]any, error) {
 		byLookup, _ := v.run.written.get(path) // it may be a temporary file of each host
 		return !byLookup
 	})
-	if byStep && in.repeatable && (a.renewed == nil || len(in.changedSince(a.renewed.stamps)) > 0) {
+	if f.renews && byStep && !a.writes && (a.renewed == nil || len(in.changedSince(a.renewed.stamps)) > 0) {
 		a.renewed = &frozenAnswer{stamps: in.stamps()}
 		a.renewed.value, a.renewed.err = lookup.Run(&surroundings{View: v}, q.plugin, q.terms, q.options)
 	}
 	if f.renews && a.renewed != nil && a.renewed.err == nil {
 		return a.renewed.value.([]any), nil
 	}
-	if len(changed) > 0 || in.hidden {
-		const text = "the role keeps the first answer of the lookup %s, although its command may read a local file that has changed; " +
-			"use the lookup file, or set_fact before the role"
-		v.run.warn(warning.LocalFile.Label(q.at.Errorf(text, q.plugin).Error()))
+	if byStep {
+		f.outdate(a, "its file has changed")
+	}
+	if len(changed) > 0 || in.hidden && f.renews {
+		warnOfFirstAnswer(v, q)
 	}
 	return a.value.([]any), a.err
+}
+
+// newLookup is for a call that the first evaluation has not made. AtPlace is the one that it replaces, or nil.
+func newLookup(v *View, q request, key string, atPlace *frozenAnswer) ([]any, error) {
+	f := v.root.scope.Frozen
+	if f != nil && inputsOf(v, q).repeatable {
+		found, err := lookup.Run(&surroundings{View: v}, q.plugin, q.terms, q.options)
+		if err == nil {
+			return found, nil
+		}
+	}
+	if atPlace == nil {
+		return nil, jinja.Unknown{Cause: "the lookup " + q.plugin}
+	}
+	words := func(call string) []string {
+		return strings.FieldsFunc(call, func(r rune) bool { return strings.ContainsRune(` '"/_-=`, r) })
+	}
+	added := slices.DeleteFunc(words(key), func(word string) bool { return slices.Contains(words(atPlace.call), word) })
+	f.outdate(atPlace, strings.Join(added, " ")) // only those, since they may be what the role counts
+	if f.renews {
+		warnOfFirstAnswer(v, q)
+	}
+	return atPlace.value.([]any), atPlace.err
+}
+
+func (f *Frozen) outdate(a *frozenAnswer, cause string) {
+	if !f.renews {
+		return
+	}
+	for _, item := range a.value.([]any) {
+		text, _ := jinja.String(item) // no step has one that cannot be printed
+		f.outdated.keep(text, cause)
+	}
+}
+
+func warnOfFirstAnswer(v *View, q request) {
+	const text = "the role keeps the first answer of the lookup %s, although it may depend on a local file that has changed; " +
+		"use the lookup file, or set_fact before the role"
+	v.run.warn(warning.LocalFile.Label(q.at.Errorf(text, q.plugin).Error()))
 }

@@ -1,10 +1,14 @@
 // Package cachedfile tests the steps that get a local file from a recipe's own cache, such as a sync.OnceValue.
 // A new build has the same steps then, so the only way to find old content is to compare them with the file.
+// If its path is unknown, the files that the changing steps name take its place.
 package cachedfile
 
 import (
 	"path"
+	"slices"
+	"strings"
 	"sync"
+	"unicode"
 )
 
 // Cache is code that reads local files in the first build only.
@@ -47,23 +51,46 @@ type watched struct {
 	first, latest version
 	changedAt     int      // the number of stages that had run when it last changed
 	lost, gained  []string // see [version.marks]
+
+	builtWith map[string]string // its digest when a step was first built, by the key of that
 }
 
 // Refresh looks at the files after a number of stages. The first call for a file must precede its changes.
 func (w *Watch) Refresh(caches []Cache, stages int) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	for _, c := range caches {
+		for _, name := range c.Paths {
+			w.add(name)
+		}
+	}
+	w.refresh(stages)
+}
+
+// Add precedes a step that may change some files. It leaves out the large ones, since nothing may have read them.
+func (w *Watch) Add(paths []string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, name := range paths {
+		if fits(name, maxText) {
+			w.add(name)
+		}
+	}
+}
+
+func (w *Watch) add(name string) {
 	if w.files == nil {
 		w.files = map[string]*watched{}
 	}
-	for _, c := range caches {
-		for _, name := range c.Paths {
-			if w.files[name] == nil {
-				first := read(name)
-				w.files[name] = &watched{first: first, latest: first}
-			}
-			w.files[name].refresh(name, stages)
-		}
+	if w.files[name] == nil {
+		first := read(name)
+		w.files[name] = &watched{first: first, latest: first, builtWith: map[string]string{}}
+	}
+}
+
+func (w *Watch) refresh(stages int) {
+	for name, f := range w.files {
+		f.refresh(name, stages)
 	}
 }
 
@@ -82,32 +109,115 @@ func (f *watched) refresh(name string, stages int) {
 	f.lost, f.gained = f.first.marks(now), now.marks(f.first)
 }
 
-// Judge compares the texts of a step with the files as of the last Refresh, which must have had the cache.
-func (w *Watch) Judge(c Cache, texts []string) (worst Verdict) {
+// NoteBuilt follows Refresh, and says that a step with some key has the cache's value by now.
+func (w *Watch) NoteBuilt(c Cache, key string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if !c.Complete && !c.Preset {
-		worst = Unknown
-	}
 	for _, name := range c.Paths {
-		worst = max(worst, w.files[name].judge(c, texts))
+		f := w.files[name]
+		if _, seen := f.builtWith[key]; !seen {
+			f.builtWith[key] = f.latest.sum
+		}
 	}
-	return worst
 }
 
-func (f *watched) judge(c Cache, texts []string) Verdict {
+// Changed reports whether one of some files has other content than when it was added.
+func (w *Watch) Changed(paths []string) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.refresh(0)
+	return slices.ContainsFunc(paths, func(name string) bool { return w.files[name] != nil && w.files[name].changed() })
+}
+
+// HasLost reports whether the texts of a step have the old content of any file, and not its new one.
+func (w *Watch) HasLost(texts []string) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.refresh(0)
+	return len(w.outdating(texts, 0)) > 0
+}
+
+// Explains reports whether the texts of a step have the new content of a watched file. If the step names the file,
+// one of the numbers that have changed is enough.
+func (w *Watch) Explains(texts []string, name string, named bool) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	f := w.files[name]
+	old, now := numbersIn(f.first.text), numbersIn(f.latest.text)
+	for number := range numbersIn(strings.Join(texts, " ")) {
+		if named && old[number] != now[number] {
+			return true
+		}
+	}
+	return f.hasNew(texts)
+}
+
+func numbersIn(text string) map[string]int {
+	counts := map[string]int{}
+	for number := range strings.FieldsFuncSeq(text, func(r rune) bool { return !unicode.IsDigit(r) }) {
+		counts[number]++
+	}
+	return counts
+}
+
+// outdating returns the files that have lost some of the texts within a number of stages.
+func (w *Watch) outdating(texts []string, stages int) (names []string) {
+	quoted := func(mark string) bool { return Quotes(texts, mark) }
+	for name, f := range w.files {
+		if f.changed() && f.changedAt <= stages && (f.first.isAmong(texts) || slices.ContainsFunc(f.lost, quoted)) && !f.hasNew(texts) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// Judge compares a step with the files as of the last Refresh, which must have had the cache. It also returns
+// those that make it [Stale].
+func (w *Watch) Judge(c Cache, key string, texts []string) (worst Verdict, stale []string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	complete := c.Complete && !slices.ContainsFunc(c.Paths, func(name string) bool { return w.files[name].isIrregular() })
+	if !complete && !c.Preset {
+		worst, stale = Unknown, w.outdating(texts, c.StagesBefore)
+	}
+	if slices.ContainsFunc(c.Paths, func(name string) bool { return Quotes(texts, w.files[name].latest.text) }) {
+		key = "" // it uses that one of the cache's files, so only old content counts against it
+	}
+	for _, name := range c.Paths {
+		verdict := w.files[name].judge(c, key, texts)
+		worst = max(worst, verdict)
+		if verdict == Stale {
+			stale = append(stale, name)
+		}
+	}
+	if len(stale) > 0 {
+		return Stale, stale
+	}
+	return worst, nil
+}
+
+func (f *watched) changed() bool { return f.latest.sum != f.first.sum }
+
+func (f *watched) isIrregular() bool { return f.latest.sum == "" && !f.latest.missing }
+
+func (f *watched) hasNew(texts []string) bool {
+	return containsAny(texts, f.gained) || f.latest.isAmong(texts)
+}
+
+func (f *watched) judge(c Cache, key string, texts []string) Verdict {
 	switch {
-	case f.latest.sum == "" && !f.latest.missing:
+	case f.isIrregular():
 		return Unknown
-	case f.latest.sum == f.first.sum:
+	case !f.changed():
 		return Current
 	}
-	hasOld := containsAny(texts, f.lost) || f.first.isAmong(texts)
-	hasNew := containsAny(texts, f.gained) || f.latest.isAmong(texts)
+	hasOld, hasNew := containsAny(texts, f.lost) || f.first.isAmong(texts), f.hasNew(texts)
+	sum, seen := f.builtWith[key]
+	predates := seen && sum != f.latest.sum
 	switch {
 	case !hasOld && (hasNew || c.Preset):
 		return Current
-	case hasOld && !hasNew && !c.Preset && f.changedAt <= c.StagesBefore:
+	case (hasOld || predates) && !hasNew && !c.Preset && f.changedAt <= c.StagesBefore:
 		return Stale
 	}
 	return Unknown

@@ -53,11 +53,11 @@ func TestJudge(t *testing.T) {
 				write(t, path, text)
 				w.Refresh([]Cache{cache}, stages)
 			}
-			if got := w.Judge(cache, []string{c.step}); got != c.want {
+			if got, _ := w.Judge(cache, "step", []string{c.step}); got != c.want {
 				t.Errorf("got %d, want %d", got, c.want)
 			}
 			cache.StagesBefore = 0
-			if got := w.Judge(cache, []string{c.step}); got != min(c.want, Unknown) {
+			if got, _ := w.Judge(cache, "step", []string{c.step}); got != min(c.want, Unknown) {
 				t.Errorf("got %d for a read before the stage", got)
 			}
 		})
@@ -73,8 +73,29 @@ func TestJudgeWithoutARegularFile(t *testing.T) {
 	for _, cache := range []Cache{{}, {Paths: []string{dir}, Complete: true}, {Paths: []string{dir + "/pipe"}, Complete: true}} {
 		var w Watch
 		w.Refresh([]Cache{cache}, 0)
-		if got := w.Judge(cache, nil); got != Unknown {
+		if got, _ := w.Judge(cache, "step", nil); got != Unknown {
 			t.Errorf("got %d for %q", got, cache.Paths)
+		}
+	}
+}
+
+func TestJudgeAStepThatHidesItsContent(t *testing.T) {
+	dir := t.TempDir()
+	cache := Cache{Paths: []string{dir + "/built", dir + "/steady"}, Complete: true}
+	write(t, dir+"/steady", "constant")
+	var w Watch
+	for _, text := range []string{"old", "new"} {
+		write(t, dir+"/built", text)
+		w.Refresh([]Cache{cache}, 0)
+		w.NoteBuilt(cache, "built with "+text)
+	}
+	for step, want := range map[[2]string]Verdict{
+		{"built with old", "b2xk"}:     Stale,
+		{"built with new", "bmV3"}:     Unknown,
+		{"built with old", "constant"}: Unknown,
+	} {
+		if got, _ := w.Judge(cache, step[0], step[1:]); got != want {
+			t.Errorf("got %d for %q, want %d", got, step, want)
 		}
 	}
 }

@@ -18,6 +18,7 @@ import (
 const (
 	maxText  = 1 << 20 // bytes that are kept of a file
 	minWord  = 5       // bytes
+	minQuote = 3       // bytes; a step may have a shorter text by chance
 	maxMarks = 100
 	shortSum = 7 // hex digits, as in the name of a release
 )

@@ -13,8 +13,8 @@ import (
 
 // caches follows the local files that a recipe reads in its first build only; see package cachedfile.
 //
-// Invariant: the run fails at its end if a step visibly has the old content, although the recipe reads the file
-// after the stage that changes it. If hrun cannot tell, it warns.
+// Invariant: the run fails at its end if a step has the old content, or was built before the change and does not
+// show the new one, although the recipe reads the file after the stage that changes it. Otherwise it may warn.
 type caches struct {
 	watch   cachedfile.Watch
 	written bool // a step may have written a file that the recipe reads
@@ -22,10 +22,28 @@ type caches struct {
 
 // watchCaches precedes a stage.
 func (b *builder) watchCaches(at int) {
-	if b.changesLocalFiles(b.last) && b.mayChangeFiles(b.last, at) {
-		b.caches.watch.Refresh(program.OutlineOf(b.last.Context()).Caches(), at)
+	if !b.changesLocalFiles(b.last) || !b.mayChangeFiles(b.last, at) {
+		return
+	}
+	outline, watch := program.OutlineOf(b.last.Context()), &b.caches.watch
+	all := outline.Caches()
+	if len(all) == 0 {
+		return
+	}
+	for _, local := range outline.LocalTasks(at) {
+		watch.Add(cachedfile.Named(".", stepid.Of(local.Task).Texts...))
+	}
+	watch.Refresh(all, at)
+	for _, s := range outline.Between(at, len(b.last.Stages)) {
+		for _, cache := range all {
+			if !s.Late && cache.Reaches(s.Line) { // a late function may be the first to use the cache
+				watch.NoteBuilt(cache, cacheKey(s))
+			}
+		}
 	}
 }
+
+func cacheKey(s stepid.Step) string { return s.Line + s.Timeless().Sum() }
 
 // checkCaches follows a stage.
 func (c *comparison) checkCaches() {
@@ -52,7 +70,7 @@ func (c *comparison) checkCachedSteps(all []cachedfile.Cache, steps []stepid.Ste
 			if !cache.Reaches(s.Line) {
 				continue
 			}
-			verdict := c.caches.watch.Judge(cache, s.Texts)
+			verdict, _ := c.caches.watch.Judge(cache, cacheKey(s), s.Texts)
 			if verdict == cachedfile.Stale && !s.Rescues {
 				c.errAtEnd = cmp.Or(c.errAtEnd, fmt.Errorf("%s is out of date: %s", s.Describe(), cache.Problem()))
 			} else if verdict != cachedfile.Current {

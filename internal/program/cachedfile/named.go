@@ -1,0 +1,111 @@
+package cachedfile
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+const (
+	maxScript = 64 << 10 // bytes
+	maxDirs   = 8
+)
+
+// Named returns the regular files that the words of some commands name, or those of their script files. A name may
+// start from dir or from a directory among the words. It errs toward more files, since only their changes count.
+func Named(dir string, commands ...string) []string {
+	n := naming{dirs: []string{dir}}
+	n.add(strings.Join(commands, " "))
+	for _, path := range slices.Clone(n.files) {
+		if script := scriptIn(path); script != "" {
+			n.addDir(filepath.Dir(path))
+			n.add(script)
+		}
+	}
+	return n.files
+}
+
+type naming struct{ dirs, files []string }
+
+func (n *naming) add(text string) {
+	words := strings.FieldsFunc(text[:min(len(text), maxScript)], func(r rune) bool { return separates(r) && !strings.ContainsRune("/_-+", r) })
+	if slices.Contains(words, "make") {
+		words = append(words, "Makefile")
+	}
+	words = slices.Compact(slices.Sorted(slices.Values(words)))
+	for i := 0; i < len(n.dirs); i++ { // the list grows
+		for _, word := range words {
+			if i == 0 && filepath.IsAbs(word) {
+				n.addPath(filepath.Clean(word))
+			}
+			n.addPath(filepath.Join(n.dirs[i], word))
+			if _, rest, found := strings.Cut(word, "/"); found && strings.Contains(text, "$"+word) { // as in $DIR/name
+				n.addPath(filepath.Join(n.dirs[i], rest))
+			}
+		}
+	}
+}
+
+func (n *naming) addPath(path string) {
+	top, _, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
+	if top == "proc" || top == "sys" || filepath.Dir(path) == "/dev" || slices.Contains(n.files, path) {
+		return
+	}
+	info, err := os.Stat(path)
+	switch {
+	case err != nil:
+	case info.Mode().Type() == fs.ModeDir:
+		n.addDir(path)
+	case info.Mode().IsRegular():
+		n.files = append(n.files, path)
+	}
+}
+
+func (n *naming) addDir(path string) {
+	if len(n.dirs) < maxDirs && !slices.Contains(n.dirs, path) {
+		n.dirs = append(n.dirs, path)
+	}
+}
+
+// scriptIn returns "" unless a file is a script.
+func scriptIn(path string) string {
+	if !fits(path, maxScript) {
+		return ""
+	}
+	text := read(path).text
+	byName := filepath.Base(path) == "Makefile" || slices.Contains([]string{".bash", ".js", ".pl", ".py", ".rb", ".sh"}, filepath.Ext(path))
+	if byName || strings.HasPrefix(text, "#!") {
+		return text
+	}
+	return ""
+}
+
+func fits(path string, size int64) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.Mode().IsRegular() && info.Size() <= size
+}
+
+// Sum returns the digest of a regular file, or "" if it is large or cannot be read.
+func Sum(path string) string {
+	if !fits(path, maxText) {
+		return ""
+	}
+	return read(path).sum
+}
+
+// Quotes reports whether one of some texts has another, other than within a longer word or number.
+func Quotes(texts []string, other string) bool {
+	v := version{text: strings.TrimSpace(other)}
+	return v.isAmong(texts) || len(v.text) >= minQuote && containsAny(texts, []string{v.text})
+}
+
+// Shows reports whether some texts have the path of a file, or one of its first lines.
+func Shows(texts []string, path string) bool {
+	marks := []string{path}
+	if fits(path, maxText) {
+		marks = append(marks, strings.SplitN(read(path).text, "\n", maxMarks)...)
+	}
+	return slices.ContainsFunc(marks, func(mark string) bool { return Quotes(texts, mark) })
+}
