@@ -61,6 +61,7 @@ type Work struct {
 
 	debug  bool // from [Host.Debug]
 	repeat bool // of an earlier task from [Host.Do]
+	placed bool // a built-in role has added it under the line of its own caller
 
 	caller   program.Caller
 	harmless int32    // how many of the next tasks are known not to undo it
@@ -190,7 +191,10 @@ func (h *Host) accepts(t tasks.Task, caller program.Caller) bool {
 }
 
 func (h *Host) append(w Work) {
-	w.caller = program.PlaceFor(h, w.caller)
+	if place := program.PlaceFor(h, 0); place != 0 {
+		w.caller = place
+		w.placed = true
+	}
 	if deferred, ok := w.Task.(Deferred); ok {
 		w.Task = deferred.revealed(h.play)
 	}

@@ -91,7 +91,7 @@ func (h *Host) outline(stageTags []string) (steps []stepid.Step, named []*option
 		s.Made = h.madeBy(w)
 		s.Opaque = s.Made != nil || w.branch != nil
 		s.Late = isLate(w)
-		s.BuiltIn = w.caller.InHrun()
+		s.BuiltIn = w.isBuiltIn()
 		s.Rescues = w.section.rescues()
 		s.FileUse = h.play.fileUseOf(w)
 		if o := w.options; o != nil {
@@ -119,7 +119,6 @@ func (h *Host) outline(stageTags []string) (steps []stepid.Step, named []*option
 	}
 	for _, hd := range h.Handlers {
 		s := stepid.Step{Host: h.Name, Stage: h.within, Title: hd.marker().String(), Line: h.callerOf(hd).Short()}
-		s.BuiltIn = h.callerOf(hd).InHrun()
 		s.Content = stepid.Of(hd.Name, hd.Action)
 		s.FileUse.InSource = h.play.fileTraceOf(h.callerOf(hd), nil)
 		steps = append(steps, s)
@@ -200,6 +199,12 @@ func isLate(w Work) bool {
 	return w.branch != nil || deferred && !w.caller.InHrun()
 }
 
+// isBuiltIn implements [stepid.Step.BuiltIn]. A task in YAML is the user's, although hrun adds it.
+func (w Work) isBuiltIn() bool {
+	_, inYAML := w.Task.(program.Flow)
+	return w.placed || !inYAML && w.caller.InHrun()
+}
+
 // hides implements [program.Outline.Hides].
 func (p *Play) hides() bool {
 	for _, s := range p.Stages {
@@ -233,7 +238,7 @@ func (h *Host) stepsAdded(b *branch, work []Work) (all []stepid.Step) {
 		if isTask(w) && !w.debug && !w.repeat {
 			all = append(all, stepid.Step{
 				Host: h.Name, Title: w.title(), Line: w.caller.Short(), Content: w.content(),
-				Follows: []string{name}, Made: h.madeBy(w), FileUse: h.play.fileUseOf(w), BuiltIn: w.caller.InHrun(),
+				Follows: []string{name}, Made: h.madeBy(w), FileUse: h.play.fileUseOf(w), BuiltIn: w.isBuiltIn(),
 			})
 		}
 	}

@@ -99,6 +99,15 @@ func TestRestoreFromALateReadFailsWhereverItRuns(t *testing.T) {
 		"another local host": func(a *artifact, p *recipes.Play, text string) {
 			p.AddError(p.On("web", adding(a.run(overwrite(text)))))
 		},
+		"one value, on another local host": func(a *artifact, p *recipes.Play, _ string) {
+			a.locally(p, "build", a.run("printf ' more' >>config"))
+			p.AddError(p.On("web", adding(a.run(sh.Cmd("sed", "-i", "s/^[a-z]*/"+strings.Fields(a.read("config"))[0]+"/")+" "+unnamedConfig))))
+		},
+		"a rescue in YAML": func(a *artifact, p *recipes.Play, text string) {
+			p.AddError(a.onWeb(p, func(h *recipes.Host) {
+				h.Try(adding(a.run("false"))).Rescue(asRole(func(h *recipes.Host) { playbook.Task(h, "command: echo "+text) }))
+			}))
+		},
 		"several hosts": func(a *artifact, p *recipes.Play, text string) {
 			p.AddError(p.On("all", adding(a.run(overwrite(text)))))
 		},
@@ -132,7 +141,22 @@ func TestRestoreOfALargeFileFails(t *testing.T) {
 	a.expectSavedValue(original)
 }
 
-func TestLocalScriptWithAValueFromAnUnknownFileFails(t *testing.T) {
+func TestRestoreOfAFileThatCannotBeFoundFails(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		dir := base64.StdEncoding.EncodeToString([]byte(a.dir))
+		a.locally(p, "patch", command.Run{Name: "patch", Script: `cd "$(echo ` + sh.Script(dir) + ` | base64 -d)" && ` + overwrite("patched")})
+		text := a.read("config")
+		a.onControlNode(p, "restore", func(h *recipes.Host) {
+			playbook.Task(h, fmt.Sprintf("copy: {content: %s, dest: %q}", text, a.dir+"/config"))
+		})
+		return nil
+	})
+	a.write("config", "original")
+	a.expectSavedValue("original")
+}
+
+func TestRestoreOfAnEncodedFileFails(t *testing.T) {
 	t.Parallel()
 	encode := func(text string) string { return base64.StdEncoding.EncodeToString([]byte(text)) }
 	a := newPatched(t, func(a *artifact, p *recipes.Play, text string) {
@@ -145,6 +169,7 @@ func TestLocalScriptWithAValueFromAnUnknownFileFails(t *testing.T) {
 func TestLocalScriptThatLeavesItsFileAloneKeepsTheOldValues(t *testing.T) {
 	for name, value := range map[string]func(string) string{
 		"text":   strings.ToUpper,
+		"size":   func(text string) string { return fmt.Sprint(len(text), "bytes") },
 		"digest": func(text string) string { return fmt.Sprintf("%.6x", sha256.Sum256([]byte(text))) },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -173,6 +198,16 @@ func TestLateReadThatRestoresNothing(t *testing.T) {
 				restart := h.Handler("restart", command.Action{Script: "env true"})
 				h.DoThen(file.Content{Path: a.dir + "/out/app", Body: text}, restart)
 			})))
+		},
+		"a test and a cleanup": func(a *artifact, p *recipes.Play, text string) {
+			a.onControlNode(p, "test", func(h *recipes.Host) { h.Do(command.Read{Name: "test", Script: sh.Cmd("echo", text)}) })
+			a.locally(p, "clean", file.Absent{Path: a.dir + "/config"})
+		},
+		"the rollback of another block": func(a *artifact, p *recipes.Play, text string) {
+			p.AddError(a.onWeb(p, func(h *recipes.Host) {
+				h.Try(adding(a.run("false"))).Rescue(adding(a.run("true")))
+				h.Try(adding(a.run(":"))).Rollback(asRole(func(h *recipes.Host) { h.Do(a.run(sh.Cmd("echo", text))) }))
+			}))
 		},
 		"a time and a random value": func(a *artifact, p *recipes.Play, _ string) {
 			a.locally(p, "build again", a.run(overwrite("patched")+"; "+sh.Cmd("echo", rand.Text(), time.Now().Format("05s"))))

@@ -114,9 +114,12 @@ func CopiesLocalFiles(t tasks.Task) bool {
 }
 
 // TestsOrigin reports whether a task is an upload that fails if its local file has changed.
-func TestsOrigin(t tasks.Task) bool {
-	u, isUpload := t.(file.Upload)
-	return isUpload && OriginOf(u).Path != ""
+func TestsOrigin(t tasks.Task) bool { return OriginPath(t) != "" }
+
+// OriginPath returns the path of that file, or "".
+func OriginPath(t tasks.Task) string {
+	u, _ := t.(file.Upload)
+	return OriginOf(u).Path
 }
 
 // OriginOf returns the local file that an upload was read from, or the zero value.

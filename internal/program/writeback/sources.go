@@ -12,17 +12,16 @@ import (
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
 
-const shortDigest = 7 // hex digits, as in the name of a release
+const (
+	shortDigest = 7 // hex digits, as in the name of a release
+	minQuote    = 5 // bytes; a text may have less by chance
+)
 
-// Sources returns the watched files that a step seems to have got its new texts from. If none that was read
-// explains them, it returns those that were not.
+// Sources returns the watched files that a step seems to have got its new texts from.
 func (w Watch) Sources(old, now []string) []string {
 	had, gained := countWords(old...), countWords(now...)
 	maps.DeleteFunc(gained, func(word string, n int) bool { return n <= had[word] })
 	sources := slices.Concat(w.Quoted(old, now), w.withMostOf(gained))
-	if len(sources) == 0 {
-		return w.filter(func(_ string, v version) bool { return v.isUnread() || len(gained) == 0 })
-	}
 	slices.Sort(sources)
 	return slices.Compact(sources)
 }
@@ -34,8 +33,8 @@ func (w Watch) Quoted(old, now []string) []string {
 		if v.isUnread() {
 			return slices.ContainsFunc(now, func(text string) bool { return int64(len(text)) == v.info.Size() })
 		}
-		body := unquoted(v.body)
-		return body != "" && (slices.Contains(now, v.body) || strings.Contains(after, body) && !strings.Contains(before, body))
+		isPart := len(v.unquoted) >= minQuote && strings.Contains(after, v.unquoted) && !strings.Contains(before, v.unquoted)
+		return isPart || slices.Contains(now, v.body)
 	})
 }
 

@@ -23,8 +23,16 @@ type Watch map[string]version
 
 // version is a file at some moment.
 type version struct {
-	info fs.FileInfo // nil once it is gone
-	body string      // empty if it is too large, or cannot be read
+	info     fs.FileInfo // nil once it is gone
+	body     string      // empty if it is too large, or cannot be read
+	unquoted string
+}
+
+// versionOf reads a file of up to limit bytes.
+func versionOf(path string, limit int) version {
+	info, _ := os.Stat(path)
+	body := read(path, limit).body
+	return version{info, body, unquoted(body)}
 }
 
 func (v version) isUnread() bool { return v.info != nil && v.body == "" && v.info.Size() > 0 }
@@ -45,7 +53,7 @@ func (w Watch) Find(paths []string, since time.Time) {
 		case info.IsDir() && len(queue) < maxEntries:
 			queue = append(queue, entriesOf(path, maxEntries-len(queue))...)
 		case info.Mode().IsRegular() && filestamp.ChangedSince(path, since):
-			w[path] = version{info, read(path, min(maxSize, room)).body}
+			w[path] = versionOf(path, min(maxSize, room))
 			room -= len(w[path].body)
 		}
 		seen[path] = true
@@ -62,10 +70,11 @@ func realPath(path string) string {
 	return resolved
 }
 
-// isIgnored is true for the root, which is only the default directory of scripts, and for the kernel's files.
+// isIgnored is true for the root, which is only the default directory of scripts, for the kernel's files,
+// and for directories that would use up the search.
 func isIgnored(path string) bool {
 	top, _, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
-	return top == "" || top == "proc" || top == "sys"
+	return slices.Contains([]string{"", "proc", "sys"}, top) || slices.Contains([]string{".git", "node_modules"}, filepath.Base(path))
 }
 
 func entriesOf(dir string, limit int) (paths []string) {
@@ -82,18 +91,19 @@ type Fate int
 const (
 	Untouched Fate = iota
 	Rewritten      // with the same words; for a file that was not read, with the same size
-	Edited         // or removed
+	Edited
+	Missing
 )
 
 // Refresh looks at the files again, and returns their fates by path.
 func (w Watch) Refresh() map[string]Fate {
 	fates := map[string]Fate{}
 	for path, old := range w {
-		info, _ := os.Stat(path) // see [version]
-		now := version{info: info}
-		if !old.isUnread() {
-			now.body = read(path, maxSize).body
+		limit := maxSize
+		if old.isUnread() {
+			limit = 0
 		}
+		now := versionOf(path, limit)
 		fates[path] = now.fateOf(old)
 		w[path] = now
 	}
@@ -102,9 +112,9 @@ func (w Watch) Refresh() map[string]Fate {
 
 func (v version) fateOf(old version) Fate {
 	switch {
-	case v.info == nil && old.info == nil:
-		return Untouched
-	case v.info == nil, old.info == nil:
+	case v.info == nil:
+		return Missing
+	case old.info == nil:
 		return Edited
 	case old.isUnread() && v.info.Size() != old.info.Size():
 		return Edited

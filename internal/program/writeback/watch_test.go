@@ -65,14 +65,18 @@ func TestRefresh(t *testing.T) {
 		{small, "cp -p f g; mv g f", writeback.Rewritten},
 		{small, "echo b: 2, a: 1 >f", writeback.Rewritten},
 		{small, "echo a=1 b=3 >f", writeback.Edited},
-		{small, "rm f", writeback.Edited},
+		{small, "rm f", writeback.Missing},
 		{large, "true", writeback.Untouched},
 		{large, large, writeback.Rewritten},
 		{large, "echo >>f", writeback.Edited},
 	} {
 		w, dir := watchOf(t, c.first+"; touch -t 200001010000 f")
 		runIn(t, dir, c.then)
-		for _, want := range []writeback.Fate{c.want, writeback.Untouched} {
+		next := writeback.Untouched
+		if c.want == writeback.Missing {
+			next = c.want
+		}
+		for _, want := range []writeback.Fate{c.want, next} {
 			got := slices.Collect(maps.Values(w.Refresh()))
 			if !slices.Equal(got, []writeback.Fate{want}) {
 				t.Errorf("%s, then %s: %v, want %v", c.first, c.then, got, want)
@@ -87,8 +91,8 @@ func TestSources(t *testing.T) {
 		"tag v1.7":          {"version"},
 		"tag v1.6 ba7816bf": {"app"},
 		"tag v1.6 stamp":    {"stamp"},
-		"tag unexplained":   {"image"},
-		"tag":               {"app", "image", "stamp", "version"},
+		"tag unexplained":   nil,
+		"tag":               nil,
 	} {
 		got := baseNames(w.Sources([]string{"tag v1.6"}, []string{now}))
 		if !slices.Equal(got, want) {

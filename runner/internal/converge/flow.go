@@ -67,7 +67,7 @@ func (it *item) child(s *program.Step) *item {
 	child := &item{step: s, scope: it.scope, task: s.Task, host: it.host, owner: it.host, quiet: s.Hidden || s.Bridged || s.Quiet}
 	child.notify = slices.Concat(s.Notify, it.notify)
 	child.dynamic = true
-	child.flowCaller = it.step.Caller
+	child.ofFlow = it.step
 	return child
 }
 

@@ -11,13 +11,14 @@ import (
 // has the paths that a module in YAML or a function of After has chosen.
 type LocalTask struct {
 	Host, Line string
-	Direct     bool // the connection is local; otherwise the paths may be those of a container
+	InYAML     string // the title of such a step, since all have one line; otherwise ""
+	Direct     bool   // the connection is local; otherwise the paths may be those of a container
 	Delegated  bool
 	Applied    bool
 	Script     bool // it may write files that it does not name
 
 	Paths      []string // see [localuse.Paths]
-	Overwrites []string // see [localuse.Overwrites]; only if it is Direct and has succeeded
+	Overwrites []string // see [localuse.Overwrites]; only if it has succeeded
 }
 
 // WatchLocalTasks starts the list for [Fleet.TakeLocalTasks], which most runs do not need. No host may be at work.
@@ -37,14 +38,17 @@ func (it *item) noteLocalTask(r report.Result) {
 	}
 	t := LocalTask{
 		Host:      it.owner.Name,
-		Line:      cmp.Or(it.flowCaller, it.step.Caller).Short(),
+		Line:      cmp.Or(it.ofFlow, it.step).Caller.Short(),
 		Direct:    it.host.machine() == controlNode,
 		Delegated: it.step.On != nil,
 		Applied:   r != report.OK || it.applied > 0,
 		Script:    it.runsScript() && localuse.MayWrite(innermost(it.task)),
 		Paths:     localuse.Paths(innermost(it.task)),
 	}
-	if t.Direct && (r == report.OK || r == report.Changed) {
+	if it.ofFlow != nil {
+		t.InYAML = it.ofFlow.Title
+	}
+	if r == report.OK || r == report.Changed {
 		t.Overwrites = localuse.Overwrites(innermost(it.task))
 	}
 	l.mu.Lock()

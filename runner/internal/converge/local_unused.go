@@ -11,6 +11,7 @@ import (
 type StepUse struct {
 	used      map[stepKey]bool
 	succeeded map[string]bool // by line
+	reached   map[string]bool // by line
 	rescued   bool            // it has entered a rescue
 }
 
@@ -18,7 +19,7 @@ type stepKey struct{ line, title string }
 
 // StepUse describes the stages of some name that have run. The host must not be at work.
 func (h *Host) StepUse(stage string) StepUse {
-	u := StepUse{used: map[stepKey]bool{}, succeeded: map[string]bool{}}
+	u := StepUse{used: map[stepKey]bool{}, succeeded: map[string]bool{}, reached: map[string]bool{}}
 	for _, p := range h.parts {
 		if p.Stage != stage {
 			continue
@@ -40,6 +41,7 @@ func (u *StepUse) add(it *item) {
 		key.title = it.marker().String()
 	}
 	u.used[key] = u.used[key] || !it.wasNeedless()
+	u.reached[key.line] = u.reached[key.line] || !it.result.Skipped
 	u.succeeded[key.line] = u.succeeded[key.line] || it.result.Err == nil && !it.result.Skipped
 }
 
@@ -63,3 +65,6 @@ func (u StepUse) Unused(s stepid.Step) bool {
 
 // Succeeded reports whether the host has needed a step, and a task of its line has run or was in sync.
 func (u StepUse) Succeeded(s stepid.Step) bool { return !u.Unused(s) && u.succeeded[s.Line] }
+
+// Reached reports whether the host has tried a task of a step's line.
+func (u StepUse) Reached(s stepid.Step) bool { return u.reached[s.Line] }

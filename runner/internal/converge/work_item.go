@@ -89,7 +89,7 @@ type scope struct {
 	resultUsed bool // the recipe may read its result
 	dynamic    bool // it is added while hosts are at work
 
-	flowCaller program.Caller // of the flow that has added it, if any
+	ofFlow *program.Step // that has added it; may be nil
 }
 
 // verdict is how an item has turned out.

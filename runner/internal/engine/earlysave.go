@@ -48,9 +48,11 @@ func (b *builder) saveEarlyReads(ctx context.Context, err error) error {
 func (b *builder) unmetEarlyReads(failed bool) (unmet []oldAndNew) {
 	useOf := b.stepUses()
 	unused := useOf.unused
+	wasNeeded := func(s stepid.Step) bool { return !s.Rescues || useOf(s).Reached(s) }
 	for _, r := range b.early.replaced {
 		r.old, r.now = slices.DeleteFunc(r.old, unused), slices.DeleteFunc(r.now, unused)
-		if len(r.old)+len(r.now) > 0 {
+		inOtherBlock := len(r.now) > 0 && !failed && !slices.ContainsFunc(slices.Concat(r.old, r.now), wasNeeded)
+		if len(r.old)+len(r.now) > 0 && !inOtherBlock {
 			unmet = append(unmet, r)
 		}
 	}

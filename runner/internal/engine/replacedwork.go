@@ -2,26 +2,26 @@ package engine
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/internal/program/writeback"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
-	"github.com/hrun-dev/hrun/tasks"
 )
 
 // This file finds the suspects of restores.go.
 
 // replacedWork compares what the stage has run on this machine with the first build.
-func (l *lateCheck) replacedWork(ctx context.Context, local []converge.LocalTask) []*suspect {
+func (l *lateCheck) replacedWork(ctx context.Context, stage localStage) []*suspect {
 	first := l.restores.first
 	if first == nil || l.at >= first.end {
 		return nil
 	}
 	defer l.collected.Revert()
-	late, untestable := l.lateSitesOf(local)
+	late, untestable := l.lateSitesOf(stage)
 	added := l.flatten(l.workOfRun(late))
 	old := first.steps
 	if first.spare.Play != nil {
@@ -29,65 +29,49 @@ func (l *lateCheck) replacedWork(ctx context.Context, local []converge.LocalTask
 	}
 	ran := stepid.Except(l.used(slices.Concat(listedSteps(l.last, l.at), added, untestable)), l.early.kept)
 	gone := bySite(stepid.Except(old, slices.Concat(allListedSteps(l.last), added)))
-	fresh, unknown := bySite(stepid.Except(ran, old)), bySite(untestable)
+	fresh, unknown, ofFunctions := bySite(stepid.Except(ran, old)), bySite(untestable), bySite(added)
 
-	var found, onControlNode []*suspect
+	var found, unsure []*suspect
 	for _, step := range firstOfEachSite(ran) {
 		at := site{step.Host, step.Line}
 		s := &suspect{site: at, old: gone[at], now: fresh[at], changedBy: first.replacedBy}
 		if len(s.now) == 0 { // the line may also add steps to other stages
 			s.old = slices.DeleteFunc(s.old, func(o stepid.Step) bool { return o.Stage != step.Stage })
 		}
-		i := slices.IndexFunc(local, at.mayHaveAdded)
-		if i < 0 || len(s.old)+len(unknown[at]) == 0 {
+		task, ranHere := s.taskIn(stage)
+		if !ranHere || len(s.old)+len(unknown[at]) == 0 {
 			continue
 		}
-		s.sources = l.restores.files.Quoted(s.texts())
 		found = append(found, s)
-		forOthers := local[i].Delegated || l.isAuxiliary(at.host)
-		if !forOthers {
-			s.installs = s.filesInstalled(local)
+		s.sources = s.certainSources(stage.files)
+		if !l.isForOthers(task) && !l.restores.changers[at.host] {
+			s.installs = s.filesInstalled(stage)
 		}
-		_, isChanger := l.restores.changers[at.host]
-		if len(s.old) > 0 && !step.BuiltIn && l.isForThisMachine(local[i]) && (forOthers || isChanger) {
-			onControlNode = append(onControlNode, s)
+		switch {
+		case len(s.old) == 0, step.BuiltIn, !l.mayRestore(task, stage):
+		case len(s.sources) > 0 && !s.old[0].HasTime():
+			s.confirm(stage.files)
+		default:
+			unsure = append(unsure, s)
 		}
 	}
-	l.confirmSuspects(ctx, onControlNode, old, late)
+	if !slices.ContainsFunc(unsure, func(s *suspect) bool { return len(ofFunctions[s.site]) > 0 }) {
+		late = nil // a function may have side effects
+	}
+	l.confirmSuspects(ctx, unsure, stage.files, old, late)
 	return found
 }
 
-// mayHaveAdded is true for any line of a host on this machine, since one step may pass a value to another.
-func (at site) mayHaveAdded(t converge.LocalTask) bool {
-	return t.Host == at.host && (!t.Delegated || t.Line == at.line)
+// mayRestore reports whether a task works on the control node itself, or its stage has written a file back.
+func (c *comparison) mayRestore(t converge.LocalTask, stage localStage) bool {
+	_, isChanger := c.restores.changers[t.Host]
+	rewrites := slices.Contains(slices.Collect(maps.Values(stage.fates)), writeback.Rewritten)
+	return rewrites || c.isForThisMachine(t) && (isChanger || c.isForOthers(t))
 }
 
-// filesInstalled returns the files that the suspect's line has written, or nil if one of its steps is a script.
-func (s *suspect) filesInstalled(local []converge.LocalTask) (paths []string) {
-	mayBeScript := slices.ContainsFunc(s.now, func(step stepid.Step) bool {
-		task, _ := step.FileUse.Task.(tasks.Task)
-		return !localuse.WritesWholeFiles(task)
-	})
-	for _, t := range local {
-		switch {
-		case t.Host != s.host || t.Line != s.line:
-		case !t.Script:
-			paths = append(paths, t.Overwrites...)
-		case mayBeScript:
-			return nil
-		}
-	}
-	return paths
-}
-
-// texts returns those that the line has lost, and those that it has gained.
-func (s *suspect) texts() (old, now []string) {
-	return stepid.LostTexts(s.old, s.now), stepid.LostTexts(s.now, s.old)
-}
-
-// confirmSuspects marks those whose lines differ from the old steps in every new build. If the stage has
-// removed a file that the build needs, it marks those without a time, if some file explains them.
-func (l *lateCheck) confirmSuspects(ctx context.Context, suspects []*suspect, old []stepid.Step, late map[site]bool) {
+// confirmSuspects confirms those whose lines differ from the old steps in every new build. If the stage has
+// removed a file that the build needs, it confirms those without a time, if some file explains them.
+func (l *lateCheck) confirmSuspects(ctx context.Context, suspects []*suspect, files writeback.Watch, old []stepid.Step, late map[site]bool) {
 	if len(suspects) == 0 {
 		return
 	}
@@ -102,39 +86,36 @@ func (l *lateCheck) confirmSuspects(ctx context.Context, suspects []*suspect, ol
 	listOfBuild := func(b *sideBuild) stepList {
 		return listOf(slices.Concat(allListedSteps(b.Play), l.flatten(l.workOf(b, late, sameResults))))
 	}
-	var changed stepid.Values
+	differs := func(s *suspect) bool { return !s.old[0].HasTime() && len(files.Sources(s.texts())) > 0 }
 	renewed, err := l.sideBuild()
-	compared := err == nil && len(renewed.Stages) > l.at
-	if compared {
-		changed = l.changedIn(ctx, listOf(old), listOfBuild(renewed), nil, listOfBuild)
+	if err == nil && len(renewed.Stages) > l.at {
+		changed := l.changedIn(ctx, listOf(old), listOfBuild(renewed), nil, listOfBuild)
+		differs = func(s *suspect) bool { return len(changed.OnLines(s.old)) > 0 }
 	}
 	for _, s := range suspects {
-		sources := l.restores.files.Sources(s.texts())
-		s.confirmed = len(changed.OnLines(s.old)) > 0 || !compared && len(sources) > 0 && !s.old[0].HasTime()
-		if s.confirmed {
-			s.sources = sources
-			s.inDoubt = len(s.now) < len(s.old)
+		if differs(s) {
+			s.confirm(files)
+		} else {
+			s.sources = nil
 		}
 	}
 }
 
-// lateSitesOf returns the testable sites of the hosts that have worked on this machine, and the steps
-// of their other functions if those hold a file.
-func (l *lateCheck) lateSitesOf(local []converge.LocalTask) (late map[site]bool, untestable []stepid.Step) {
-	hosts := map[string]bool{}
-	for _, t := range local {
-		hosts[t.Host] = true
-	}
-	late = map[site]bool{}
-	for at := range l.testableSites() {
-		if hosts[at.host] {
-			late[at] = true
+// lateSitesOf looks at the functions that may hold a file, on hosts that have worked on this machine. It
+// returns the sites of those that can be called again, and the steps of the others.
+func (l *lateCheck) lateSitesOf(stage localStage) (late map[site]bool, untestable []stepid.Step) {
+	late = l.testableSites()
+	maps.DeleteFunc(late, func(at site, _ bool) bool { return len(stage.tasks[at.host]) == 0 })
+	var others []*program.AfterFunc
+	for _, fn := range l.called {
+		switch at := (site{fn.Host, fn.Line}); {
+		case fn.Source != nil && !fn.Source.Pure && !fn.HoldsFile(true):
+			delete(late, at)
+		case !late[at] && fn.HoldsFile.ShowsRead():
+			others = append(others, fn)
 		}
 	}
-	holdsNone := func(fn *program.AfterFunc) bool {
-		return !hosts[fn.Host] || late[site{fn.Host, fn.Line}] || !fn.HoldsFile.ShowsRead()
-	}
-	return late, l.flatten(addedBy(slices.DeleteFunc(slices.Clone(l.called), holdsNone)))
+	return late, l.flatten(addedBy(others))
 }
 
 func allListedSteps(play *recipes.Play) (all []stepid.Step) {

@@ -11,7 +11,7 @@ import (
 // Stages that are replaced get the new local files, although a step in Rescue or Rollback may be meant to put
 // back the old ones.
 //
-// Invariant: if its host enters a rescue, the run fails at its end, and saves the old values.
+// Invariant: if such a step runs, the run fails at its end, and saves the old values.
 
 // noteRescues precedes a replacement.
 func (c *comparison) noteRescues(ctx context.Context) {

@@ -19,8 +19,8 @@ import (
 // A step that a new build has given a changed file may have been meant to restore it, in a way that writebacks.go
 // cannot see in advance. So once such a step has run on this machine, the files behind its new values are watched.
 //
-// Invariant: the run fails if the step's host writes one of them back. If the control node runs a script from then
-// on, the run also fails if it cannot find those files, and otherwise warns. The old values are saved in each case.
+// Invariant: the run fails if the step's host writes one of them back, or if there is no file to watch. If the step
+// may still be a restore that has found nothing to do, the run warns. The old values are saved in each case.
 
 const (
 	newContentHint = "for the new content, call Play.Result for the task that changes the file"
@@ -44,17 +44,6 @@ type firstBuild struct {
 	spare      *sideBuild
 	replacedBy string // a stage
 	end        int    // the index of the first stage that waits for a result, and so for a new build
-}
-
-// suspect is a line whose steps have run on this machine, with other values than in the first build.
-type suspect struct {
-	site
-	old, now  []stepid.Step
-	changedBy string
-	sources   []string // see [writeback.Watch.Sources]
-	installs  []string // the files that it writes on a managed host; a script, such as a restart, counts only if it names one
-	confirmed bool     // it works on the control node itself, and does not differ just by a time or by chance
-	inDoubt   bool     // it may be a restore that has found nothing to do
 }
 
 // watchRestores precedes a replacement.
@@ -82,56 +71,43 @@ func (l *lateCheck) checkRestores(ctx context.Context) {
 		return
 	}
 	r := &l.restores
-	found := l.replacedWork(ctx, local)
-	fates := r.files.Refresh()
+	stage := localStage{tasks: map[string][]converge.LocalTask{}, files: maps.Clone(r.files)}
+	stage.fates = r.files.Refresh()
+	for _, t := range local {
+		if !l.hasLocalPaths(t) {
+			t.Overwrites = nil
+		}
+		stage.tasks[t.Host] = append(stage.tasks[t.Host], t)
+	}
+	found := l.replacedWork(ctx, stage)
 	refused := r.files.Among(slices.Collect(maps.Keys(l.writeBacks.found)))
-	isRefused := func(path string) bool { return slices.Contains(refused, path) }
 	var open []*suspect
 	for _, s := range slices.Concat(r.suspects, found) {
-		if slices.ContainsFunc(s.sources, isRefused) {
-			continue
+		switch problem := s.problemAfter(stage); {
+		case overlap(s.sources, refused):
+		case problem != "":
+			l.early.replaced = append(l.early.replaced, oldAndNew{old: s.old, now: s.now, reason: problem, hint: restoreHint})
+		default:
+			s.inDoubt = s.inDoubt || s.isDoubtfulAfter(stage)
+			open = append(open, s)
 		}
-		own := slices.DeleteFunc(slices.Clone(local), func(t converge.LocalTask) bool { return t.Host != s.host })
-		problem := l.restoreProblem(s, own, fates)
-		if problem != "" {
-			l.early.replaced = append(l.early.replaced, oldAndNew{s.old, s.now, problem, restoreHint})
-			continue
-		}
-		edited := slices.ContainsFunc(s.sources, func(path string) bool { return fates[path] == writeback.Edited })
-		s.inDoubt = s.inDoubt || s.confirmed && (edited || slices.ContainsFunc(own, s.mayReach))
-		open = append(open, s)
 	}
 	r.suspects = open
 }
 
-// restoreProblem returns why the run fails after some tasks of a suspect's host, or "".
-func (c *comparison) restoreProblem(s *suspect, own []converge.LocalTask, fates map[string]writeback.Fate) string {
-	for _, t := range own {
-		var named []string
-		if c.isForThisMachine(t) {
-			named = c.restores.files.Among(t.Overwrites)
-		}
-		for _, path := range s.sources {
-			if t.Applied && fates[path] == writeback.Rewritten || slices.Contains(named, path) && fates[path] != writeback.Edited {
-				return "seems to restore " + path + ", but has got the content from after stage " + s.changedBy
-			}
-		}
-	}
-	if s.confirmed && len(s.sources) == 0 && slices.ContainsFunc(own, s.mayReach) {
-		return "has a value that stage " + s.changedBy + " has changed, and hrun cannot find its file to test whether the step was meant to restore it"
-	}
-	return ""
-}
-
-// mayReach reports whether a task is a script that may have the suspect's values.
-func (s *suspect) mayReach(t converge.LocalTask) bool {
-	isNamed := func(path string) bool { return slices.Contains(t.Paths, path) }
-	return t.Script && (len(s.installs) == 0 || slices.ContainsFunc(s.installs, isNamed))
+// hasLocalPaths reports whether a task is meant for the files of this machine. Over SSH, they may be those of
+// a container, which would hardly have the new content already.
+func (c *comparison) hasLocalPaths(t converge.LocalTask) bool {
+	return c.isForThisMachine(t) || c.restores.changers[t.Host] && !t.Applied
 }
 
 // isForThisMachine reports false if a local host only gets its task like any other host.
 func (c *comparison) isForThisMachine(t converge.LocalTask) bool {
-	return t.Direct && (t.Delegated || c.isAuxiliary(t.Host) || c.restores.changers[t.Host] || len(c.done[c.at].Hosts) == 1)
+	return t.Direct && (c.isForOthers(t) || c.restores.changers[t.Host] || len(c.done[c.at].Hosts) == 1)
+}
+
+func (c *comparison) isForOthers(t converge.LocalTask) bool {
+	return t.Delegated || c.isAuxiliary(t.Host)
 }
 
 // isAuxiliary reports whether a host is in the stage only to work for others.
@@ -155,5 +131,5 @@ func (b *builder) saveDoubtfulRestores() {
 	slices.Sort(texts)
 	saved := writeback.SaveTexts(slices.Compact(texts))
 	b.run.events.Warn(warning.LocalFile.Labelf("%s has got the local files from after stage %s; in case it was meant to restore one, %s; "+
-		"to confirm that it needs the new content, call Play.Result for the task that changes the file", first.line, first.changedBy, saved))
+		"remove them, as they may hold secrets; to avoid this, call Play.Result for the task that changes the file", first.line, first.changedBy, saved))
 }
