@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/netip"
 	"os"
+	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/inventory"
@@ -150,5 +151,11 @@ func TestSoakShipsWhatAnEarlierStageHasMade(t *testing.T) {
 	must(t, os.WriteFile(dir+"/go.mod", []byte("module app\n"), 0o600))
 	must(t, os.WriteFile(dir+"/main.go", fmt.Appendf(nil, source, "stale"), 0o600))
 	box.Apply(generated{dir + "/main.go", fmt.Sprintf(source, "just-generated"), ship.Service{Name: "app", Package: dir}})
+	box.Sh("box", "grep -q just-generated /opt/app/current/app")
+
+	_, err := box.Try(generated{dir + "/app", "#!/bin/sh\nexit 1", ship.Service{Name: "app", Binary: dir + "/app", Unit: failingMigration}})
+	if err == nil || strings.Contains(err.Error(), "local file") {
+		t.Errorf("want only the release's own failure, got: %v", err)
+	}
 	box.Sh("box", "grep -q just-generated /opt/app/current/app")
 }
