@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/pacemaker"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
@@ -317,5 +318,75 @@ func TestPendingHandlerSurvivesOneEdit(t *testing.T) {
 			l.expectMigrations("two")
 			l.expectNothingPending()
 		})
+	}
+}
+
+func TestPendingWorkOutlastsANamesakeOfAnotherRecipe(t *testing.T) {
+	t.Parallel()
+	type role = func(releases, *recipes.Host, string)
+	for name, c := range map[string]struct{ owner, namesake role }{
+		"same causes": {addHandler, func(l releases, h *recipes.Host, version string) {
+			h.DoThen(l.upload("one"), h.Handler("migrate", l.migration(version)))
+		}},
+		"same After": {addGate, func(l releases, h *recipes.Host, version string) {
+			h.RollingUpdate(&recipes.Rolling{Name: "deploy", Gate: []tasks.Task{l.migrate(version)}})
+			h.Do(l.upload(version))
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			l := releases{newLab(t, "a"), c.owner}
+			l.failToDeploy("one")
+			releases{l.lab, c.namesake}.deploy("two")
+			l.deploy("one")
+			l.expectMigrations("two one")
+			l.expectNothingPending()
+		})
+	}
+}
+
+func addGate(l releases, h *recipes.Host, version string) {
+	h.RollingUpdate(&recipes.Rolling{Name: "deploy", Gate: []tasks.Task{l.migrate(version)}})
+	h.Do(l.upload(version))
+}
+
+func TestPendingHandlerOfABuiltInOutlastsANamesake(t *testing.T) {
+	t.Parallel()
+	l := releases{newLab(t, "a"), func(l releases, h *recipes.Host, version string) {
+		migrate := pacemaker.Restart(h)
+		migrate.Name = "migrate"
+		migrate.Action = l.migration(version)
+		h.DoThen(l.upload(version), migrate)
+	}}
+	l.failToDeploy("one")
+	releases{l.lab, addHandler}.deploy("two")
+	l.write("a", "release-three", "1\n")
+	l.deploy("three") // any built-in completes it, with its present procedure
+	l.expectMigrations("two three")
+	l.expectNothingPending()
+}
+
+func TestCopyOfAPendingHandlerCountsLikeTheOriginal(t *testing.T) {
+	t.Parallel()
+	l := releases{newLab(t, "a"), func(l releases, h *recipes.Host, version string) {
+		addHandler(l, h, version)
+		h.AddError(recipes.Tagged(adding(l.upload("other")), "other").On(h))
+	}}
+	l.failToDeploy("one")
+	l.deploy("two")
+	before := l.tree()
+	for version, pending := range map[string]bool{"one": true, "two": false} {
+		_, err := l.client(runner.Options{}).Apply(t.Context(), recipe(func(p *recipes.Play) error {
+			p.Stage("s", l.host, asRole(func(h *recipes.Host) { l.add(l, h, version) })).SetReadOnly(true)
+			return nil
+		}))
+		if (err != nil) != pending || l.tree() != before {
+			t.Errorf("the read-only stage of %s: %v; tree changed: %v", version, err, l.tree() != before)
+		}
+	}
+	partial := runner.Options{Filter: recipes.Filter{Tags: []string{"other"}}}
+	counts := recipes.Must(l.client(partial).Check(t.Context(), l.recipe("one"))).Hosts["a"]
+	if counts.Unchecked != 1 {
+		t.Errorf("the check with tags has the counts %+v", counts)
 	}
 }

@@ -95,6 +95,13 @@ func (c Caller) Package() string {
 	return dir + name
 }
 
+// Function returns the full name of the place's function, or of the one around a function literal.
+func (c Caller) Function() string {
+	dir, function := path.Split(c.frame().Function)
+	name, _, _ := strings.Cut(function, ".func")
+	return dir + name
+}
+
 // Short is like [Caller.String], with only the last directory of the file.
 func (c Caller) Short() string {
 	dir, file := path.Split(c.String())

@@ -154,8 +154,8 @@ type Driver interface {
 
 	// Claim returns the records that earlier runs have left and that belong to a handler, each only
 	// once. Until then, their notes survive a step that writes the same record. Mark writes
-	// records, or removes them.
-	Claim(handler string, belongs func(Record) bool) []Record
+	// records, or removes them; it first sets aside what a namesake has left in them.
+	Claim(handler Claimant, belongs func(Record) bool) []Record
 	Mark(pending bool, records ...Record) error
 
 	// Login says how to connect from now on. Reconnect closes the connection, and tries to

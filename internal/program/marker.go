@@ -34,17 +34,47 @@ type Marker struct {
 type Record struct {
 	Name  string
 	Notes []string // lines that only the flow understands, one for each run that has notified it
+	Owner string   `json:"-"` // the note of its handler's [HandlerID]; may be empty
+
+	// Withdrawn makes [Driver.Mark] leave the record in place if it has work of an earlier run that is not claimed yet.
+	Withdrawn bool `json:"-"`
 
 	Origin Origin
 
 	// These are set by [Driver.Claim].
 	Path string // on the host
 	Drop string // what a user does to drop it, such as "remove PATH"
+
+	// Foreign has the notes of namesakes, for which the engine keeps a copy; "" stands for a record without notes.
+	Foreign []string `json:",omitempty"`
 }
+
+// HandlerID tells a handler from others of its name; see package handlerid.
+type HandlerID struct {
+	Keys     []string // the digests that its markers have
+	Accepted []string // further ones, from the markers of its earlier forms
+	Offered  []string // further ones in its markers, which only its later forms accept
+}
+
+// Claimant is a flow's handler that looks for its records.
+type Claimant struct {
+	Name string    // of its marker
+	ID   HandlerID // zero if it goes by its name, or if a recipe has declared it
+
+	// InPlay reports whether the play has a handler for a marker. It may be nil.
+	InPlay func(marker string) bool
+}
+
+// InstanceMark precedes the part of a record's name that tells apart the uses of one handler.
+const InstanceMark = " #"
 
 // Marker returns the marker that writes the record.
 func (r Record) Marker() Marker {
-	return WithNotes(Marker{Name: r.Name, Origin: r.Origin, record: true}, r.Notes)
+	m := WithNotes(Marker{Name: r.Name, Origin: r.Origin, record: true}, r.Notes)
+	if r.Owner == "" {
+		return m
+	}
+	return WithNotes(m, []string{r.Owner})
 }
 
 // WithNotes puts notes before those of a marker, except for those that it has.

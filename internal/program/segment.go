@@ -40,6 +40,8 @@ type Part struct {
 	Batches             Batches
 	MaxFail             Limit
 	Caller              Caller // of Host.RollingUpdate, or of its first handler
+
+	Flattened []*Part // those that [Flatten] has made it from
 }
 
 // Batches says how many of all hosts a batch holds. Batches are counted from 0.
@@ -56,6 +58,7 @@ func Flatten(segments []Segment) Segment {
 		for host, part := range seg.Parts {
 			parts[host] = cmp.Or(parts[host], &Part{})
 			parts[host].Work = slices.Concat(parts[host].Work, part.Work, part.End)
+			parts[host].Flattened = append(parts[host].Flattened, part)
 		}
 	}
 	return Segment{Parts: parts}

@@ -213,7 +213,7 @@ vars: {given: "{{ lookup('file', 'word') }}"}`)
 		l.write("a/conf", "")
 		_ = os.RemoveAll(filepath.Join(l.dir, "a/state/owed"))
 		l.fails("gate", site)
-		_, note, _ := strings.Cut(l.records(), "{")
+		_, note, _ := strings.Cut(l.records(), "handler 1 ")
 		notes = append(notes, note)
 	}
 	l.expect(notes[0], notes[1])

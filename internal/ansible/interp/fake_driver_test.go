@@ -13,6 +13,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/hostrecord/prune"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/handlerid"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -171,7 +172,7 @@ func (d *driver) Report(v program.Verdict) error {
 	return fmt.Errorf("%s: %s: %w", d.Host(), v.Title, v.Err)
 }
 
-func (d *driver) Claim(_ string, belongs func(program.Record) bool) (claimed []program.Record) {
+func (d *driver) Claim(_ program.Claimant, belongs func(program.Record) bool) (claimed []program.Record) {
 	for _, name := range slices.Sorted(maps.Keys(d.host.unclaimed)) {
 		r := program.Record{Name: name, Notes: d.host.unclaimed[name], Path: "/owed/" + name, Origin: d.engine.origins[d.Host()+name]}
 		if belongs(r) {
@@ -208,6 +209,7 @@ func (d *driver) Mark(pending bool, all ...program.Record) error {
 func (d *driver) writeMarker(m program.Marker) {
 	notes := reflect.ValueOf(m).FieldByName("notes").String() // otherwise only its script has them
 	lines := strings.FieldsFunc(notes, func(r rune) bool { return r == '\n' })
+	lines = slices.DeleteFunc(lines, handlerid.IsNote) // the engine keeps those to itself
 	d.engine.must(d.Mark(true, program.Record{Name: m.Name, Notes: lines, Origin: m.Origin}))
 }
 

@@ -13,7 +13,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/program/handlerid"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/tasks"
@@ -85,45 +84,11 @@ func (h handler) member() *stepid.Member {
 	return program.MemberOf(*m)
 }
 
-// id returns that of a typed handler, or nil.
-func (h handler) id(w *walker) handlerid.ID {
-	code, inGo := h.task.Code.(*goStep)
-	if !inGo || h.task.Module != goTask {
-		return nil
-	}
-	if code.id == nil {
-		code.id = handlerid.OfHandler(*code.Marker, handlerid.Work{Stage: code.of.work.Steps}, w.driver.Mask)
-	}
-	return code.id
-}
-
-// workNote identifies a condition or a typed handler among its namesakes. It returns "" for other handlers.
-func (h handler) workNote(w *walker) string {
-	if member := h.member(); member != nil {
-		return member.WorkNote()
-	}
-	if id := h.id(w); id != nil {
-		return id.Note()
-	}
-	return ""
-}
-
 // disowns reports whether a note in the record of a condition is for another step, as of another release.
 func (h handler) disowns(line string) bool {
 	n, _ := parseNote(line)
 	member := h.member()
 	return member != nil && member.Disowns([]string{n.Work})
-}
-
-// warnOfOtherAction takes a line of the record that a typed handler is about to complete. A namesake does
-// that too, since it may be what brings a service back.
-func (h handler) warnOfOtherAction(w *walker, line string) {
-	n, _ := parseNote(line)
-	id := h.id(w)
-	if id != nil && id.Disowns(n.Work) {
-		w.driver.Warn(warning.LeftoverHandler.Labelf("%s: an earlier run left the handler %q pending with another action and other causes; "+
-			"only this run's action is done, so do the earlier one by hand if it is still needed", w.host, h.scope.qualified(handlerName(h.task))))
-	}
 }
 
 // useName returns the name that the records of a role's conditions start with. A later use in the play gets
@@ -323,5 +288,5 @@ func (w *walker) ifChanged(t *project.Task, code *goStep, sc *scope) error {
 		return err
 	}
 	w.handlers[i].notifications = notifications{keptPending: h.keptPending}
-	return w.handlers.clearRecords(w.driver, i, h.notifications)
+	return w.handlers.clearRecords(w, i, h.notifications)
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/program/handlerid"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -39,7 +38,6 @@ type goStep struct {
 	follow [][]string   // the tags of what it reacts to
 	key    string       // is the same on all hosts, even if they differ in the steps before it
 	turn   turn
-	id     handlerid.ID // of a typed handler; nil until [handler.id] needs it
 }
 
 // translator turns the steps of one use of a Go role into tasks.

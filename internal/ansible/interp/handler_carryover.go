@@ -206,6 +206,8 @@ func (carry *carryover) settle(w *walker, i int, at *scope, ran bool) {
 	includedNothing := ran && !carry.worked && w.includes(carry.task)
 	why := "its condition is false in this run, so it stays pending"
 	switch {
+	case slices.Contains(carry.claimed.Foreign, carry.line):
+		return
 	case carry.missing == errNoInstance:
 		why = carry.missing.Error()
 	case carry.missing != nil:

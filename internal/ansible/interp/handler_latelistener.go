@@ -47,7 +47,7 @@ func (hs handlerSet) notifyLate(w *walker, from int) error {
 		if h.notified && w.ahead == nil {
 			n := h.notification(w, nil)
 			h.add(n)
-			record := h.record(n.name, n.line())
+			record := h.record(w, n.name, n.line())
 			record.Origin = r.origin
 			write = append(write, record)
 		}
@@ -149,7 +149,7 @@ func (h *handler) joinEarlierRun(w *walker, e earlierRun) program.Record {
 			n.note.Held = true
 		}
 	}
-	record := h.record(n.name, n.line())
+	record := h.record(w, n.name, n.line())
 	record.Origin = e.claimed.Origin
 	record.Drop = "use hrun handlers --drop"
 	h.earlier = extend(h.earlier, earlierRun{n.name, &record, n.line(), h.scope})

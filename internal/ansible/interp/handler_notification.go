@@ -1,6 +1,7 @@
 package interp
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -31,7 +32,7 @@ import (
 
 const (
 	noteVersion  = 1
-	instanceMark = " #"
+	instanceMark = program.InstanceMark
 	renderedName = "" // stands for the handler's own name among its variables
 )
 
@@ -44,7 +45,7 @@ type note struct {
 
 	Repeatable []string `json:"repeatable,omitempty"`  // of Values; see [assignment.isRepeatable]
 	MaskedName string   `json:"masked_name,omitempty"` // see [handler.maskedName]
-	Work       string   `json:"work,omitempty"`        // only in a Go role; see [handler.workNote]
+	Work       string   `json:"work,omitempty"`        // whose it is; see [handler.id] and [handler.disowns]
 }
 
 func parseNote(line string) (n note, ok bool) {
@@ -57,7 +58,7 @@ func parseNote(line string) (n note, ok bool) {
 // notification is this run's part of a record.
 type notification struct {
 	name   string // of the record: the handler's marker, and a digest of its instance if it has one
-	note   note   // zero if the handler has no variables, and is not in Go
+	note   note   // zero if the handler has no variables, and is no condition
 	varies bool   // the note has values that tasks have set
 }
 
@@ -78,11 +79,11 @@ func (w *walker) isSecret(text string) bool {
 
 // notification returns what a record has to say of the handler now. For assumed, see [handler.noteValues].
 func (h *handler) notification(w *walker, assumed *jinja.Dict) notification {
-	n := h.plainNotification(w)
+	n := h.plainNotification()
 	if len(h.reads(w).names) == 0 {
 		return n
 	}
-	n.note = note{Version: noteVersion, Instance: h.instance(w), MaskedName: h.maskedName(w), Work: n.note.Work}
+	n.note = note{Version: noteVersion, Instance: h.instance(w), MaskedName: h.maskedName(w), Work: cmp.Or(n.note.Work, h.id(w).Note())}
 	if len(n.note.Instance) > 0 || n.note.MaskedName != "" {
 		n.name += instanceMark + memento.Digest(fmt.Sprint(n.note.Instance) + n.note.MaskedName)[:6]
 	}
@@ -91,10 +92,10 @@ func (h *handler) notification(w *walker, assumed *jinja.Dict) notification {
 }
 
 // plainNotification is that of a handler without variables, such as a Go role's condition.
-func (h *handler) plainNotification(w *walker) notification {
+func (h *handler) plainNotification() notification {
 	n := notification{name: h.marker}
-	if work := h.workNote(w); work != "" {
-		n.note = note{Version: noteVersion, Work: work}
+	if member := h.member(); member != nil {
+		n.note = note{Version: noteVersion, Work: member.WorkNote()}
 	}
 	return n
 }
@@ -165,9 +166,9 @@ func (ns *notifications) has(name string) bool {
 }
 
 // record returns a record with the notes of earlier runs, and a line of this one, which may be empty.
-func (ns *notifications) record(name, line string) program.Record {
-	r := program.Record{Name: name}
-	for _, e := range slices.Concat(ns.keptPending, ns.earlier, []earlierRun{{record: name, line: line}}) {
+func (h *handler) record(w *walker, name, line string) program.Record {
+	r := program.Record{Name: name, Owner: h.id(w).Note()}
+	for _, e := range slices.Concat(h.keptPending, h.earlier, []earlierRun{{record: name, line: line}}) {
 		if e.record == name && e.line != "" {
 			r.Notes = append(r.Notes, e.line)
 		}
@@ -176,11 +177,11 @@ func (ns *notifications) record(name, line string) program.Record {
 }
 
 // current returns a record as it should be on the host, and whether it is needed at all.
-func (ns *notifications) current(name string) (program.Record, bool) {
-	for _, n := range ns.own {
+func (h *handler) current(w *walker, name string) (program.Record, bool) {
+	for _, n := range h.own {
 		if n.name == name {
-			return ns.record(name, n.line()), true
+			return h.record(w, name, n.line()), true
 		}
 	}
-	return ns.record(name, ""), slices.ContainsFunc(slices.Concat(ns.keptPending, ns.earlier), func(e earlierRun) bool { return e.record == name })
+	return h.record(w, name, ""), slices.ContainsFunc(slices.Concat(h.keptPending, h.earlier), func(e earlierRun) bool { return e.record == name })
 }

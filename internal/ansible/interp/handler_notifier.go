@@ -90,8 +90,9 @@ func (nf *notifier) notify(c *call, o *outcome) error {
 				write = append(write, nf.record(c, i, n))
 			}
 		case c.handlersRecorded && goesOn: // a step has written a record, but the call is no change after all
-			r, needed := h.current(nf.notification(c, i).name)
+			r, needed := h.current(c.walker, nf.notification(c, i).name)
 			if !needed {
+				r.Withdrawn = true
 				remove = append(remove, r)
 			} else if len(r.Notes) > 0 {
 				write = append(write, r)
@@ -122,7 +123,7 @@ func (nf *notifier) notification(c *call, i int) notification {
 	}
 	h := &c.handlers[i]
 	if !c.isCertain() || len(h.reads(c.walker).names) == 0 {
-		return h.plainNotification(c.walker)
+		return h.plainNotification()
 	}
 	var registered *jinja.Dict
 	if r := c.task.Register; r != nil && r.Kind != value.Mapping {
@@ -145,7 +146,7 @@ func (nf *notifier) notification(c *call, i int) notification {
 
 // record returns the record of a notification.
 func (*notifier) record(c *call, i int, n notification) program.Record {
-	r := c.handlers[i].record(n.name, n.line())
+	r := c.handlers[i].record(c.walker, n.name, n.line())
 	r.Origin = originOf(c)
 	return r
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/memento"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/program/handlerid"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value"
 )
@@ -85,6 +86,9 @@ func (hs handlerSet) mentionReads(w *walker, names map[string]bool, notification
 type usage struct {
 	names []string        // sorted
 	work  map[string]bool // the names that decide what it does, not only whether it runs; nil until they are known
+
+	id     handlerid.ID // zero until [handler.id] needs it
+	causes []string     // nil until [handler.causes] needs them
 }
 
 func (u *usage) has(name string) bool {

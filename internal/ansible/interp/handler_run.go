@@ -62,7 +62,7 @@ func (r *handlerRun) runTask() error {
 		carry.worked = true // as far as this run's values ask for
 		carry.settle(w, r.index, r.at, w.executed > before)
 	}
-	return w.handlers.clearRecords(w.driver, r.index, h.notifications)
+	return w.handlers.clearRecords(w, r.index, h.notifications)
 }
 
 func (r *handlerRun) forEarlierRun(carry *carryover, at *scope) error {
@@ -92,7 +92,7 @@ func (r *handlerRun) forThisRun() error {
 	if !h.notified {
 		sc.notifyUnknown = &program.Waiting{Why: h.maybe}
 	}
-	_, remove := r.walker.handlers.recordsAfter(r.index, h.notifications)
+	_, remove := r.walker.handlers.recordsAfter(r.walker, r.index, h.notifications)
 	sc.lastRun = &lastRun{h.task, remove}
 	return r.walker.task(h.task, sc)
 }
@@ -210,7 +210,7 @@ func (w *walker) flush(sc *scope, last bool) error {
 	warnOfOtherChoices(w, ran)
 	warnOfRivals(w, sc, ran)
 	if last {
-		return w.handlers.dropWithdrawn(w.driver)
+		return w.handlers.dropWithdrawn(w)
 	}
 	return nil
 }

@@ -76,7 +76,8 @@ func (hs handlerSet) claim(w *walker, i int) {
 	if h.script != nil { // see [Frame.takeNotices]
 		return
 	}
-	claimed := w.driver.Claim(h.marker, func(r program.Record) bool { return hs.belongs(w, r, h) })
+	claimant := program.Claimant{Name: h.marker, ID: program.HandlerID(h.id(w)), InPlay: hs.hasHandlerFor}
+	claimed := w.driver.Claim(claimant, func(r program.Record) bool { return hs.belongs(w, r, h) })
 	for _, r := range append(claimed, hs.sharedRecords(w, h)...) {
 		if len(r.Notes) == 0 {
 			r.Notes = []string{""}
@@ -91,11 +92,16 @@ func (hs handlerSet) claim(w *walker, i int) {
 				carry := carryover{earlierRun: run, task: h.task}
 				carry.warn(w, "this run's task of that name has another script and other causes, so it stays pending")
 			default:
-				h.warnOfOtherAction(w, line)
 				h.earlier = extend(h.earlier, run)
 			}
 		}
 	}
+}
+
+func (hs handlerSet) hasHandlerFor(record string) bool {
+	return slices.ContainsFunc(hs, func(h handler) bool {
+		return !h.isCondition() && (record == h.marker || strings.HasPrefix(record, h.marker+instanceMark))
+	})
 }
 
 // sharedRecords returns the records that another use of a handler has claimed, and that may as well be its own.
@@ -108,7 +114,9 @@ func (hs handlerSet) sharedRecords(w *walker, h *handler) (shared []program.Reco
 		isNamesake := h.task.Name != "" && other.name(w) == h.name(w)
 		for _, e := range other.earlier {
 			if !isNamesake && e.line != "" && hs.belongs(w, *e.claimed, h) {
-				shared = append(shared, *e.claimed)
+				r := *e.claimed
+				r.Foreign = nil // that was said of the other use
+				shared = append(shared, r)
 			}
 		}
 	}
@@ -201,23 +209,24 @@ func (hs handlerSet) updateRecords(w *walker, t *project.Task, sc *scope, o *out
 		n := h.own[len(h.own)-1]
 		h.noteValues(w, &n, nil)
 		if h.add(n) {
-			stale = append(stale, h.record(n.name, n.line()))
+			stale = append(stale, h.record(w, n.name, n.line()))
 		}
 	}
 	return w.driver.Mark(true, stale...)
 }
 
 // clearRecords removes from the host what a handler has just done.
-func (hs handlerSet) clearRecords(d program.Driver, i int, done notifications) error {
-	rewrite, remove := hs.recordsAfter(i, done)
-	if err := d.Mark(true, rewrite...); err != nil {
+func (hs handlerSet) clearRecords(w *walker, i int, done notifications) error {
+	rewrite, remove := hs.recordsAfter(w, i, done)
+	err := w.driver.Mark(true, rewrite...)
+	if err != nil {
 		return err
 	}
-	return d.Mark(false, remove...)
+	return w.driver.Mark(false, remove...)
 }
 
 // recordsAfter returns what becomes of a handler's records once it has run for some notifications.
-func (hs handlerSet) recordsAfter(i int, done notifications) (rewrite, remove []program.Record) {
+func (hs handlerSet) recordsAfter(w *walker, i int, done notifications) (rewrite, remove []program.Record) {
 	var names []string
 	for _, n := range done.own {
 		names = append(names, n.name)
@@ -227,10 +236,10 @@ func (hs handlerSet) recordsAfter(i int, done notifications) (rewrite, remove []
 	}
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
-		r, needed := hs[i].current(name)
+		r, needed := hs[i].current(w, name)
 		for j := 0; j < len(hs) && !needed; j++ { // handlers of one name share a record
 			if strings.HasPrefix(name, hs[j].marker) {
-				r, needed = hs[j].current(name)
+				r, needed = hs[j].current(w, name)
 			}
 		}
 		if !needed {
@@ -244,7 +253,7 @@ func (hs handlerSet) recordsAfter(i int, done notifications) (rewrite, remove []
 
 // dropWithdrawn removes the records of the items that have changed in a failed loop. They are kept
 // up to the end of the play, so that a run that stops leaves their handlers pending.
-func (hs handlerSet) dropWithdrawn(d program.Driver) error {
+func (hs handlerSet) dropWithdrawn(w *walker) error {
 	for i := range hs {
 		h := &hs[i]
 		if h.script != nil { // see [Frame.dropWithdrawn]
@@ -252,7 +261,7 @@ func (hs handlerSet) dropWithdrawn(d program.Driver) error {
 		}
 		done := notifications{own: h.own}
 		h.own = nil
-		if err := hs.clearRecords(d, i, done); err != nil {
+		if err := hs.clearRecords(w, i, done); err != nil {
 			return err
 		}
 	}

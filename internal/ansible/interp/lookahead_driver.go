@@ -21,21 +21,21 @@ func (idleDriver) Do(*program.Step, program.Lookahead) (program.Outcome, error) 
 func (idleDriver) Sleep(time.Duration, string, string) error { return program.ErrEnough }
 func (idleDriver) Reconnect(time.Duration) error             { return program.ErrEnough }
 
-func (idleDriver) DeclareEffects(*program.Step, bool) bool                  { return false }
-func (idleDriver) Report(v program.Verdict) error                           { return v.Err }
-func (idleDriver) Skip(program.Verdict)                                     {}
-func (idleDriver) Expire()                                                  {}
-func (idleDriver) Wait([]int) error                                         { return nil }
-func (idleDriver) Stop()                                                    {}
-func (idleDriver) Resume()                                                  {}
-func (idleDriver) ClearFailures(string, bool)                               {}
-func (idleDriver) Claim(string, func(program.Record) bool) []program.Record { return nil }
-func (idleDriver) Mark(bool, ...program.Record) error                       { return nil }
-func (idleDriver) Login(inventory.Host)                                     {}
-func (idleDriver) Publish([]byte)                                           {}
-func (idleDriver) Warn(string)                                              {}
-func (idleDriver) Infer(string, secret.Kind)                                {}
-func (idleDriver) Conceal(string)                                           {}
+func (idleDriver) DeclareEffects(*program.Step, bool) bool                            { return false }
+func (idleDriver) Report(v program.Verdict) error                                     { return v.Err }
+func (idleDriver) Skip(program.Verdict)                                               {}
+func (idleDriver) Expire()                                                            {}
+func (idleDriver) Wait([]int) error                                                   { return nil }
+func (idleDriver) Stop()                                                              {}
+func (idleDriver) Resume()                                                            {}
+func (idleDriver) ClearFailures(string, bool)                                         {}
+func (idleDriver) Claim(program.Claimant, func(program.Record) bool) []program.Record { return nil }
+func (idleDriver) Mark(bool, ...program.Record) error                                 { return nil }
+func (idleDriver) Login(inventory.Host)                                               {}
+func (idleDriver) Publish([]byte)                                                     {}
+func (idleDriver) Warn(string)                                                        {}
+func (idleDriver) Infer(string, secret.Kind)                                          {}
+func (idleDriver) Conceal(string)                                                     {}
 
 func (idleDriver) Record(string, bool, func() []byte) ([]byte, bool, error) {
 	return nil, false, program.ErrEnough

@@ -33,6 +33,7 @@ type Play struct {
 	maxFailPercentage *float64                     // max_fail_percentage
 	namesakes         map[string]int               // see [Play.countHandlers]
 	prompted          func() ([]value.Node, error) // asks for vars_prompt once, for all hosts
+	handlerInputs     func() handlerInputs         // walks the tree once, for all hosts
 
 	// Written without a lock, before any host runs the play:
 	params       []value.Node                  // see [Play.Role]
@@ -74,6 +75,7 @@ func (r *Run) newPlay(tree *project.Play, listed bool) (*Play, error) {
 	p.number = len(r.plays)
 	p.namesakes = map[string]int{}
 	p.countHandlers(tree.Handlers)
+	p.handlerInputs = sync.OnceValue(p.findHandlerInputs)
 	p.prompted = sync.OnceValues(p.prompt)
 	k := keyword.Evaluator{View: p.view()}
 	p.Name = k.Title(tree.Name, tree.Place)

@@ -42,10 +42,7 @@ func (f *Frame) addHandlers(w *walker) {
 		h := handler{marker: declared.Name, usage: &usage{}}
 		if s := f.declared[declared.Name]; s != nil {
 			h.task = s.Task
-			h.scope = s.scope(w)
-			// No task may have passed on what the role has assigned.
-			h.scope.locals = withLocals(s.Vars.Set, s.Vars.Locals)
-			h.scope.params = extend(h.scope.params, s.Vars.Included)
+			h.scope = s.handlerScope(w)
 		} else {
 			h.task = &project.Task{}
 			h.scope = w.inRecipe.scope(w.Play)
@@ -56,6 +53,14 @@ func (f *Frame) addHandlers(w *walker) {
 		h.scope.rescuable = false
 		w.handlers = append(w.handlers, h)
 	}
+}
+
+// handlerScope has what the role has assigned, since no task may have passed that on.
+func (s *Single) handlerScope(w *walker) *scope {
+	sc := s.scope(w)
+	sc.locals = withLocals(s.Vars.Set, s.Vars.Locals)
+	sc.params = extend(sc.params, s.Vars.Included)
+	return sc
 }
 
 // takeNotices tells the walker what the recipe's other steps have done to its handlers. The engine also

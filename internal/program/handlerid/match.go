@@ -8,7 +8,11 @@ import (
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
 
-const besidePrefix = "beside 1 " // with its version; the file of another marker follows
+// Each has its version, and is followed by the file of another marker.
+const (
+	besidePrefix = "beside 1 "
+	valuesPrefix = "beside-values 1 " // and then by one of its [Values]
+)
 
 // Changes are what a run does to the markers of a host before a stage starts.
 type Changes struct {
@@ -18,33 +22,90 @@ type Changes struct {
 }
 
 // Match takes the markers of earlier runs, and the IDs of a stage's handlers and rolling updates by their names.
-//
-// A handler may need those that follow it, as a stop needs a start. So a copy lists the stage's other
-// markers that were pending, and restores them too.
 func Match(left []program.Record, declared map[string]ID) (c Changes) {
+	isDeclared := func(name string) bool { return !declared[name].IsZero() }
 	for _, r := range left {
-		if id := declared[r.Name]; id != nil {
-			for _, note := range r.Notes {
-				name := nameOfCopy(r.Name, note)
-				if id.Disowns(note) && !has(left, name) && !has(c.SetAside, name) {
-					notes := append([]string{note}, besideNotes(r, left, declared)...)
-					c.SetAside = append(c.SetAside, program.Record{Name: name, Notes: notes, Origin: originOf(r)})
-				}
-			}
-			continue
-		}
-		name, isCopy := Original(r)
-		if !isCopy || !slices.ContainsFunc(r.Notes, declared[name].Owns) {
+		c.SetAside = append(c.SetAside, declared[r.Name].SetAside(r, left, isDeclared)...)
+		name, _ := Original(r)
+		restored := declared[name].Restore(r, isDeclared)
+		if restored == nil {
 			continue
 		}
 		c.Taken = append(c.Taken, r)
-		for _, name := range append([]string{name}, namesBeside(r)...) {
-			if declared[name] != nil && !has(c.Restored, name) {
-				c.Restored = append(c.Restored, program.Record{Name: name, Origin: r.Origin})
+		for _, r := range restored {
+			i := indexOf(c.Restored, r.Name)
+			if i < 0 {
+				c.Restored = append(c.Restored, r)
+			} else {
+				c.Restored[i].Notes = union(c.Restored[i].Notes, r.Notes)
 			}
 		}
 	}
 	return c
+}
+
+// SetAside returns the copies that have to be written before a handler completes one of the markers that are left.
+//
+// A handler may need those that follow it, as a stop needs a start. So a copy lists the other pending
+// markers that the run has a handler for, and restores them too.
+func (id ID) SetAside(r program.Record, left []program.Record, isDeclared func(string) bool) (copies []program.Record) {
+	for _, note := range r.Notes {
+		name := nameOfCopy(r.Name, note)
+		if !id.Disowns(note) || indexOf(copies, name) >= 0 {
+			continue
+		}
+		var copied []string
+		if i := indexOf(left, name); i >= 0 { // its own handler may have been notified again since
+			copied = left[i].Notes
+		}
+		notes := union(copied, slices.Concat([]string{note}, valuesFor(r, func(other string) bool { return other == note }), besideNotes(r, left, isDeclared)))
+		if len(notes) > len(copied) {
+			copies = append(copies, program.Record{Name: name, Notes: notes, Origin: originOf(r)})
+		}
+	}
+	return copies
+}
+
+// Restore returns the markers that a copy stands for, the handler's own first. It returns nil for any other record.
+func (id ID) Restore(r program.Record, isDeclared func(string) bool) []program.Record {
+	name, isCopy := Original(r)
+	if !isCopy || !slices.ContainsFunc(r.Notes, id.Owns) {
+		return nil
+	}
+	restored := []program.Record{{Name: name, Notes: Values(r), Origin: r.Origin}}
+	for _, file := range after(besidePrefix, r.Notes) {
+		m, valid := program.MarkerOf(file)
+		if valid && isDeclared(m.Name) {
+			restored = append(restored, program.Record{Name: m.Name, Notes: after(valuesPrefix+file+" ", r.Notes), Origin: r.Origin})
+		}
+	}
+	return restored
+}
+
+// Values returns the notes that are not from this package, such as the variables of a playbook's handler.
+func Values(r program.Record) []string {
+	return slices.DeleteFunc(slices.Clone(r.Notes), func(note string) bool {
+		return IsNote(note) || strings.HasPrefix(note, besidePrefix) || strings.HasPrefix(note, valuesPrefix)
+	})
+}
+
+// valuesFor leaves out the [Values] that quote the note of another handler that shares the marker.
+func valuesFor(r program.Record, owns func(note string) bool) []string {
+	return slices.DeleteFunc(Values(r), func(line string) bool {
+		return slices.ContainsFunc(r.Notes, func(note string) bool { return IsNote(note) && !owns(note) && strings.Contains(line, note) })
+	})
+}
+
+// Foreign returns [program.Record.Foreign].
+func (id ID) Foreign(r program.Record) []string {
+	switch {
+	case !slices.ContainsFunc(r.Notes, id.Disowns):
+		return nil
+	case !slices.ContainsFunc(r.Notes, id.Owns):
+		return append(Values(r), "")
+	}
+	own := valuesFor(r, id.Owns)
+	return slices.DeleteFunc(Values(r), func(line string) bool { return slices.Contains(own, line) })
 }
 
 func nameOfCopy(name, note string) string { return name + " [" + stepid.Short(note) + "]" }
@@ -66,26 +127,31 @@ func originOf(r program.Record) program.Origin {
 	return r.Origin
 }
 
-func has(records []program.Record, name string) bool {
-	return slices.ContainsFunc(records, func(r program.Record) bool { return r.Name == name })
+func indexOf(records []program.Record, name string) int {
+	return slices.IndexFunc(records, func(r program.Record) bool { return r.Name == name })
 }
 
-func besideNotes(r program.Record, left []program.Record, declared map[string]ID) (notes []string) {
+func besideNotes(r program.Record, left []program.Record, isDeclared func(string) bool) (notes []string) {
 	for _, other := range left {
-		if other.Name != r.Name && declared[other.Name] != nil {
-			notes = append(notes, besidePrefix+other.Marker().File())
+		_, isCopy := Original(other)
+		if other.Name == r.Name || isCopy || !isDeclared(other.Name) {
+			continue
+		}
+		file := other.Marker().File()
+		notes = append(notes, besidePrefix+file)
+		for _, line := range Values(other) {
+			notes = append(notes, valuesPrefix+file+" "+line)
 		}
 	}
 	return notes
 }
 
-func namesBeside(r program.Record) (names []string) {
-	for _, note := range r.Notes {
-		file, isBeside := strings.CutPrefix(note, besidePrefix)
-		m, valid := program.MarkerOf(file)
-		if isBeside && valid {
-			names = append(names, m.Name)
+// after returns the rest of each note that has a prefix.
+func after(prefix string, notes []string) (rests []string) {
+	for _, note := range notes {
+		if rest, found := strings.CutPrefix(note, prefix); found {
+			rests = append(rests, rest)
 		}
 	}
-	return names
+	return rests
 }

@@ -7,8 +7,11 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/handlerid"
+	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/service"
 	"github.com/hrun-dev/hrun/tasks/sh"
+	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
 // What hosts have stored for idOf("restart shop", "a", "b").
@@ -47,8 +50,9 @@ func TestMatch(t *testing.T) {
 		"one without a note goes by name":  {records{{Name: "restart"}}, blog, "[] [] []"},
 		"that of a namesake is copied":     {records{marker}, blog, "[" + storedCopy + "] [] []"},
 		"but only once":                    {records{marker, copied}, blog, "[] [] []"},
+		"unless it has new values":         {records{{Name: "restart", Notes: []string{storedNote, "{}"}}, copied}, blog, "[" + storedCopy + "] [] []"},
 		"the copy restores its neighbors":  {records{copied}, shop, "[] [restart warm up] [" + storedCopy + "]"},
-		"a stage without it leaves a copy": {records{marker, copied}, nil, "[] [] []"},
+		"a stage without it leaves a copy": {records{marker, copied}, handlerid.ID{}, "[] [] []"},
 	} {
 		changes := handlerid.Match(c.left, map[string]handlerid.ID{"restart": c.restart, "warm up": idOf("warm up")})
 		got := fmt.Sprint(names(changes.SetAside), names(changes.Restored), names(changes.Taken))
@@ -73,5 +77,28 @@ func TestNoteDoesNotDependOnSecrets(t *testing.T) {
 	one, two := note("secret-one", "it's"), note("secret-two", "e")
 	if one != two {
 		t.Errorf("the notes are %q and %q", one, two)
+	}
+}
+
+func TestTypedActionOwnsTheMarkerOfItsModule(t *testing.T) {
+	restart := handlerid.Call{"module": "systemd", "name": "shop", "state": "restarted", "daemon_reload": "no"}
+	script := handlerid.Call{"module": "shell", "_raw_params": "make\n", "chdir": "/srv", "become_user": "shop"}
+	for _, c := range []struct {
+		call   handlerid.Call
+		action tasks.Action
+		want   bool
+	}{
+		{restart, systemd.Restart("shop"), true},
+		{restart, program.ActionAs("root", service.Action{Name: "shop", State: service.Restarted, Systemd: true}), true},
+		{restart, systemd.Reload("shop"), false},
+		{restart, systemd.Restart("blog"), false},
+		{script, command.Action{Script: "make", Directory: "/srv", User: "shop"}, true},
+		{script, command.Action{Script: "make", Directory: "/srv"}, false},
+	} {
+		note := handlerid.OfYAML(handlerid.YAML{Calls: []handlerid.Call{c.call}}, strings.Clone).Note()
+		id := handlerid.OfHandler(program.Marker{Action: c.action}, handlerid.Work{}, strings.Clone)
+		if id.Owns(note) != c.want {
+			t.Errorf("%#v owns %v: want %v", c.action, c.call, c.want)
+		}
 	}
 }

@@ -114,6 +114,7 @@ type Fleet struct {
 	// Written without a lock between stages, while no host is at work:
 	keepsResults bool            // see [Fleet.KeepResults]
 	staged       map[string]bool // see [Fleet.BeginStage]
+	filtered     bool            // the run selects tags or stages
 	origins      localOrigins    // see [Fleet.NoteOrigins]; hosts only fill its caches
 
 	// Any host may write these at any time. [peers.learn] adds what other workers have done.

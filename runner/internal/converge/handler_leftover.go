@@ -119,11 +119,15 @@ func (f *Fleet) WarnOfLeftovers() {
 }
 
 // hasNamesakeOf reports whether a namesake has set a marker aside, or one in this run disowns it. That is usually the
-// marker of a release that has been replaced, so it does not count against a check.
+// marker of a release that has been replaced, so it does not count against a check. But tags may have left out
+// the handler that a copy belongs to.
 func (h *Host) hasNamesakeOf(m program.Marker) bool {
 	left := h.handlers.unclaimed[m.File()]
-	_, setAside := handlerid.Original(left)
-	return setAside || slices.ContainsFunc(h.Markers(), func(own program.Marker) bool { return program.IsOfNamesake(own, left) })
+	if name, isCopy := handlerid.Original(left); isCopy {
+		id, _ := h.handlers.ownerOf(name)
+		return !h.fleet.filtered || slices.ContainsFunc(left.Notes, id.Disowns)
+	}
+	return slices.ContainsFunc(h.Markers(), func(own program.Marker) bool { return program.IsOfNamesake(own, left) })
 }
 
 // reportLeftover keeps a check from finding a host in sync while work is pending there.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/hrun-dev/hrun/internal/program"
@@ -18,50 +19,87 @@ import (
 //
 // Invariant: before a stage can write or remove a marker, the work that a namesake has left in it is set aside.
 
-// declaration is a recipe's handler or rolling update.
-type declaration struct {
-	id func() handlerid.ID // most runs need none
+// declarations has the IDs of a recipe's handlers and rolling updates, by name. Most runs need none.
+type declarations map[string]func() handlerid.ID
 
-	// The built-in recipes share their names on purpose, and must not resume an outdated procedure.
-	// So their markers get no note.
-	builtIn func() bool
+// add keeps the first declaration of a name, since a run allows it only one action.
+func (all declarations) add(name string, builtIn func() bool, id func() handlerid.ID) {
+	if all[name] != nil {
+		return
+	}
+	all[name] = sync.OnceValue(func() handlerid.ID {
+		if builtIn() {
+			return id().AsBuiltIn()
+		}
+		return id()
+	})
 }
 
 // begin prepares the markers for the rest of the part's stage.
 func (p *Part) begin(ctx context.Context) {
 	h := p.Host
 	h.handlers.unmatched = nil
-	rest := h.parts[slices.Index(h.parts, p):]
+	if h.handlers.declared == nil {
+		h.handlers.declared = declarations{}
+	}
+	rest := p.andLater()
 	for _, part := range rest {
 		if part.Stage != p.Stage {
 			break
 		}
-		part.declare(rest)
+		h.handlers.unmatched = append(h.handlers.unmatched, h.handlers.declared.addPart(&part.steps, rest)...)
 	}
 	if !p.Empty() && h.needsMatch() {
 		h.attempt(ctx, p.first(), func() error { return h.matchNamesakes(ctx) })
 	}
 }
 
-// declare takes the parts whose steps may notify this one's handlers.
-func (p *Part) declare(rest []*Part) {
-	handlers := &p.Host.handlers
-	for _, s := range p.steps.Work {
+func (p *Part) andLater() []*Part { return p.Host.parts[slices.Index(p.Host.parts, p):] }
+
+// addPart takes the parts whose steps may notify this one's handlers, and returns the names of those.
+func (all declarations) addPart(steps *program.Part, rest []*Part) (names []string) {
+	hide := rest[0].Host.handlers.hide
+	for _, s := range steps.Work {
 		m, isHandler := handlerOf(s)
 		if !isHandler {
 			continue
 		}
-		handlers.declare(m.Name, declaration{
-			id:      sync.OnceValue(func() handlerid.ID { return handlerid.OfHandler(m, workOf(rest), handlers.hide) }),
-			builtIn: func() bool { return s.Kind == program.Handler && s.Caller.InHrun() },
-		})
+		builtIn := func() bool { return s.Kind == program.Handler && s.Caller.InHrun() }
+		all.add(m.Name, builtIn, func() handlerid.ID { return handlerid.OfHandler(m, workOf(s.Caller, rest), hide) })
+		names = append(names, m.Name)
 	}
-	for _, s := range p.steps.End {
-		handlers.declare(s.Marker.Name, declaration{
-			id:      sync.OnceValue(func() handlerid.ID { return handlerid.OfUpdate(p.steps, workOf(rest), handlers.hide) }),
-			builtIn: p.steps.Caller.InHrun,
-		})
+	for _, s := range steps.End {
+		all.add(s.Marker.Name, steps.Caller.InHrun, func() handlerid.ID { return handlerid.OfUpdate(*steps, workOf(steps.Caller, rest), hide) })
+		names = append(names, s.Marker.Name)
 	}
+	return names
+}
+
+// match calls [handlerid.Match] for some of the handlers, in the host's present account.
+func (all declarations) match(h *Host, names []string) handlerid.Changes {
+	ids := map[string]handlerid.ID{}
+	for _, name := range names {
+		ids[name] = all[name]()
+	}
+	isElsewhere := func(r program.Record) bool { return !h.handlers.has(h.inventory, r.Marker()) }
+	return handlerid.Match(slices.DeleteFunc(byName(h.handlers.unclaimed), isElsewhere), ids)
+}
+
+func byName(records map[string]program.Record) []program.Record {
+	return slices.SortedFunc(maps.Values(records), func(a, b program.Record) int { return cmp.Compare(a.Name, b.Name) })
+}
+
+// isPendingAsCopy reports whether a handler of a read-only stage would take a copy back.
+func (p *Part) isPendingAsCopy(m *program.Marker) bool {
+	if m == nil || len(p.Host.handlers.unclaimed) == 0 {
+		return false
+	}
+	all := declarations{}
+	var names []string
+	for _, steps := range p.steps.Flattened {
+		names = append(names, all.addPart(steps, p.andLater())...)
+	}
+	return slices.ContainsFunc(all.match(p.Host, names).Restored, func(r program.Record) bool { return r.Name == m.Name })
 }
 
 // handlerOf returns the marker of a recipe's handler, in Go or in YAML.
@@ -81,7 +119,8 @@ func handlerOf(s *program.Step) (program.Marker, bool) {
 	return program.Marker{}, false
 }
 
-func workOf(parts []*Part) (work handlerid.Work) {
+func workOf(caller program.Caller, parts []*Part) handlerid.Work {
+	work := handlerid.Work{Home: parts[0].Stage, Caller: caller}
 	to := &work.Stage
 	for _, p := range parts {
 		if p.Stage != parts[0].Stage {
@@ -94,21 +133,22 @@ func workOf(parts []*Part) (work handlerid.Work) {
 
 func (p *pendingHandlers) hide(text string) string { return redact.Message(p.events.Mask.Text(text)) }
 
-// declare keeps the first declaration of a name, since a run allows it only one action.
-func (p *pendingHandlers) declare(name string, d declaration) {
-	if _, known := p.declared[name]; !known {
-		set(&p.declared, name, d)
-	}
-	p.unmatched = append(p.unmatched, name)
-}
-
-// withID adds the note that tells a marker from its namesakes.
+// withID adds the note that tells a recipe's marker from its namesakes. Copies and the records of playbooks have theirs.
 func (p *pendingHandlers) withID(m program.Marker) program.Marker {
-	d, declared := p.declared[m.Name]
-	if !declared || d.builtIn() {
+	id, declared := ofRecord(p.declared, m.Name)
+	if !declared || handlerid.IsNote(program.Notes(m)) {
 		return m
 	}
-	return program.WithNotes(m, []string{d.id().Note()})
+	return program.WithNotes(m, []string{id().Note()})
+}
+
+// ofRecord looks up the handler of a record, whose name may end with an instance.
+func ofRecord[T any](handlers map[string]T, name string) (handler T, found bool) {
+	handler, found = handlers[name]
+	if i := strings.LastIndex(name, program.InstanceMark); !found && i >= 0 {
+		handler, found = handlers[name[:i]]
+	}
+	return handler, found
 }
 
 func (h *Host) needsMatch() bool {
@@ -121,13 +161,7 @@ func (h *Host) matchNamesakes(ctx context.Context) error {
 		return nil
 	}
 	p := &h.handlers
-	ids := map[string]handlerid.ID{}
-	for _, name := range p.unmatched {
-		ids[name] = p.declared[name].id()
-	}
-	left := slices.SortedFunc(maps.Values(p.unclaimed), func(a, b program.Record) int { return cmp.Compare(a.Name, b.Name) })
-	left = slices.DeleteFunc(left, func(r program.Record) bool { return !p.has(h.inventory, r.Marker()) })
-	changes := handlerid.Match(left, ids)
+	changes := p.declared.match(h, p.unmatched)
 	if h.fleet.cfg.Check {
 		changes.SetAside = nil
 	} else {
@@ -142,6 +176,7 @@ func (h *Host) matchNamesakes(ctx context.Context) error {
 	}
 	for _, r := range changes.Taken {
 		p.claim(r.Marker().File())
+		delete(p.found, r.Name)
 	}
 	for _, r := range changes.Restored {
 		h.noteMark(r.Name, true)

@@ -24,6 +24,9 @@ func (it *item) trackMarkers(r report.Result) {
 	case !h.hasFlow() || h.fleet.cfg.Check:
 	case m != nil && (r == report.Changed || r == report.OK):
 		h.handlers.remove(h.inventory, *m)
+		if len(h.handlers.accounts[m.File()]) == 0 {
+			delete(h.handlers.found, m.Name)
+		}
 		if r == report.Changed {
 			set(&h.handlers.cleared, m.File(), true)
 		}

@@ -21,7 +21,7 @@ import (
 // each handler. It does no I/O.
 //
 // A marker is a file in the state directory of an account, and a flow may work in several accounts.
-// The maps are keyed by [program.Marker.File], except for declared.
+// The maps are keyed by [program.Marker.File], except for those of namesakes.
 type pendingHandlers struct {
 	host   string
 	events *event.Emitter
@@ -36,8 +36,12 @@ type pendingHandlers struct {
 	cleared   map[string]bool             // markers whose handler a recipe has run
 	removed   map[string]bool             // markers that [pendingHandlers.removalAfter] has removed
 
-	declared  map[string]declaration // by name, in the stages that have begun
-	unmatched []string               // those of the current stage, until [Host.matchNamesakes] has seen them
+	// For namesakes, by name:
+	declared  declarations                // in the stages that have begun
+	unmatched []string                    // those of the current stage, until [Host.matchNamesakes] has seen them
+	claimants map[string]program.Claimant // the handlers of flows
+	found     map[string]program.Record   // the markers of earlier runs, claimed or not, until they are completed
+	taken     map[string][]takenCopy      // by the name of the original
 }
 
 // has reports whether an account is known to have a marker.
@@ -74,7 +78,7 @@ func (p *pendingHandlers) removalAfter(work plan) *session.FollowUp {
 	it := work.item
 	records := it.step.Ordering().RemovesRecords
 	inOtherShell := it.step.On != nil || hasOwnShell(it.step) // which has other records
-	if len(records) == 0 || !work.change.Always || len(it.notify) > 0 || inOtherShell {
+	if len(records) == 0 || !work.change.Always || len(it.notify) > 0 || inOtherShell || slices.ContainsFunc(records, p.involvesCopy) {
 		return nil
 	}
 	var commands []string
@@ -113,6 +117,7 @@ func (p *pendingHandlers) addLeftover(in inventory.Host, l leftover) {
 			Origin: cmp.Or(known.Origin, l.origins[file]),
 			Path:   l.path + "/" + file,
 		})
+		p.noteFound(p.unclaimed[file])
 	}
 	l.files = slices.DeleteFunc(l.files, func(file string) bool {
 		_, unclaimed := p.unclaimed[file]
@@ -123,9 +128,17 @@ func (p *pendingHandlers) addLeftover(in inventory.Host, l leftover) {
 
 // addRecord takes in a marker that this run has written for an earlier one.
 func (p *pendingHandlers) addRecord(in inventory.Host, r program.Record) {
-	file := r.Marker().File()
 	p.add(in, r.Marker())
-	if _, known := p.unclaimed[file]; known {
+	p.addUnclaimed(r)
+}
+
+// addUnclaimed adds to the work of earlier runs.
+func (p *pendingHandlers) addUnclaimed(r program.Record) {
+	p.noteFound(r)
+	file := r.Marker().File()
+	if known, isKnown := p.unclaimed[file]; isKnown {
+		known.Notes = slices.Concat(known.Notes, r.Notes)
+		p.unclaimed[file] = known
 		return
 	}
 	r.Path = p.leftover.path + "/" + file
@@ -133,28 +146,16 @@ func (p *pendingHandlers) addRecord(in inventory.Host, r program.Record) {
 	p.leftover.files = append(p.leftover.files, file)
 }
 
+func (p *pendingHandlers) noteFound(r program.Record) {
+	r.Notes = slices.Concat(p.found[r.Name].Notes, r.Notes)
+	set(&p.found, r.Name, r)
+}
+
 // noteListed notes that the markers of an account are known.
 func (p *pendingHandlers) noteListed(in inventory.Host) {
 	if !hasAccount(p.listed, in) {
 		p.listed = append(p.listed, in)
 	}
-}
-
-// claimAll returns the records of earlier runs that belong to a handler, each only once.
-func (p *pendingHandlers) claimAll(belongs func(program.Record) bool) (claimed []program.Record) {
-	if len(p.unclaimed) == 0 {
-		return nil
-	}
-	for _, file := range slices.Sorted(maps.Keys(p.unclaimed)) {
-		r := p.unclaimed[file]
-		r.Notes = slices.DeleteFunc(slices.Clone(r.Notes), handlerid.IsNote) // those are not the flow's
-		if belongs(r) {
-			r.Drop = p.howToDrop(r)
-			claimed = append(claimed, r)
-			p.claim(file)
-		}
-	}
-	return claimed
 }
 
 // avoidOthers is like [program.Avoid], for the markers of earlier runs.
@@ -222,7 +223,8 @@ func (p *pendingHandlers) toWrite(markers []program.Marker) []program.Marker {
 }
 
 func (p *pendingHandlers) withNotes(m program.Marker) program.Marker {
-	return program.WithNotes(p.withID(m), p.unclaimed[m.File()].Notes)
+	owners := slices.DeleteFunc(slices.Clone(p.found[m.Name].Notes), func(note string) bool { return !handlerid.IsNote(note) })
+	return program.WithNotes(p.withID(m), slices.Concat(owners, p.unclaimed[m.File()].Notes))
 }
 
 // labelLeftover says in an event that its task is done for the record of an earlier run, which may be nil.

@@ -169,12 +169,31 @@ func (s *markerStore) learnMarkers(markers []program.Marker) error {
 // Invariant: a check writes and removes none.
 
 // Claim implements [program.Driver].
-func (d *driver) Claim(_ string, belongs func(program.Record) bool) []program.Record {
+func (d *driver) Claim(handler program.Claimant, belongs func(program.Record) bool) []program.Record {
+	d.host.handlers.introduce(handler)
 	return d.host.handlers.claimAll(belongs)
 }
 
 // Mark implements [program.Driver].
 func (d *driver) Mark(pending bool, records ...program.Record) error {
+	records = slices.DeleteFunc(slices.Clone(records), func(r program.Record) bool {
+		_, unclaimed := d.host.handlers.unclaimed[r.Marker().File()]
+		return r.Withdrawn && unclaimed
+	})
+	for _, r := range records {
+		err := d.setAside(r.Name)
+		if err != nil {
+			return err
+		}
+	}
+	err := d.mark(pending, records)
+	for i := 0; i < len(records) && err == nil; i++ {
+		err = d.releaseCopies(records[i].Name)
+	}
+	return err
+}
+
+func (d *driver) mark(pending bool, records []program.Record) error {
 	d.noteMarks(pending, records)
 	if len(records) == 0 || d.Check() {
 		return nil

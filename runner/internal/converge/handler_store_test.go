@@ -114,12 +114,12 @@ func TestRecordOfAHandlerIsKeptWhereTheNextRunWillLook(t *testing.T) {
 			driven(func(w *world, d program.Driver) error {
 				err := interpret(d, inSync("a", asRoot))
 				isH := func(r program.Record) bool { return r.Name == "h" }
-				w.expect("claimed", d.Claim("h", isH), []program.Record{{
+				w.expect("claimed", d.Claim(program.Claimant{Name: "h"}, isH), []program.Record{{
 					Name: "h", Notes: []string{"a note"}, Origin: program.Origin{Task: "an earlier task"},
 					Path: "/state/owed/to-h", Drop: "run: hrun handlers web1 -b --drop h",
 				}})
 				err = errors.Join(err, d.Reconnect(0))
-				w.expect("claimed again", d.Claim("h", isH), "[]")
+				w.expect("claimed again", d.Claim(program.Claimant{Name: "h"}, isH), "[]")
 				return err
 			})(w)
 			w.fleet.WarnOfLeftovers()

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/session"
@@ -27,6 +28,8 @@ func (f *Fleet) BeginStage(hosts []*recipes.Host) {
 	for _, in := range hosts {
 		if h := f.Lookup(in.Name); h != nil {
 			f.staged[in.Name] = true
+			play := program.PlayOf(in)
+			f.filtered = f.filtered || play != nil && play.Filtered()
 			h.restoreLogin(in.Host)
 		}
 	}

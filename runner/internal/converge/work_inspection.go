@@ -156,6 +156,8 @@ func (in inspection) evaluate(ctx context.Context) error {
 			}
 		}
 		switch {
+		case in.part.isPendingAsCopy(f.item.marker()):
+			f.judge(f.item.planFrom(program.Pending))
 		case err == nil:
 			f.judge(f.item.plan())
 		case fault.Is[*fault.NotCreatedError](err):

@@ -220,7 +220,7 @@ func TestFlowIsReplayedFromTheJournal(t *testing.T) {
 					})
 					w.expect("value", string(value), want)
 				}
-				claimed := d.Claim("h", func(program.Record) bool { return true })
+				claimed := d.Claim(program.Claimant{Name: "h"}, func(program.Record) bool { return true })
 				w.expect("claimed", claimed, "[{h [a note] ...}]")
 				d.Skip(program.Verdict{Title: "s"})
 				return errors.Join(d.Mark(false, claimed...), sleep(d), d.Reconnect(0), interpret(d, differs("z")))

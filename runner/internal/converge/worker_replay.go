@@ -187,8 +187,9 @@ func (r recorder) Wait(position []int) error {
 	return r.callForError(journal.CallWait, func() error { return err })
 }
 
-func (r recorder) Claim(handler string, belongs func(program.Record) bool) (claimed []program.Record) {
-	c, _ := r.call(journal.CallClaim, handler, func(c *journal.Call) (err error) { // the next call fails, too
+func (r recorder) Claim(handler program.Claimant, belongs func(program.Record) bool) (claimed []program.Record) {
+	r.host.handlers.introduce(handler)                                                  // in a replay, too
+	c, _ := r.call(journal.CallClaim, handler.Name, func(c *journal.Call) (err error) { // the next call fails, too
 		claimed = r.driver.Claim(handler, belongs)
 		if len(claimed) > 0 {
 			c.Changed = true
@@ -197,7 +198,7 @@ func (r recorder) Claim(handler string, belongs func(program.Record) bool) (clai
 		return err
 	})
 	if c.Changed && claimed == nil && json.Unmarshal(c.Value, &claimed) != nil { // older journals have only the flag
-		return []program.Record{{Name: handler}}
+		return []program.Record{{Name: handler.Name}}
 	}
 	return claimed
 }

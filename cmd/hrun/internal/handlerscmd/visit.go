@@ -33,7 +33,7 @@ func (v visit) on(d program.Driver, host inventory.Host) error {
 		if err != nil {
 			return err
 		}
-		for _, r := range d.Claim("", func(program.Record) bool { return true }) {
+		for _, r := range d.Claim(program.Claimant{}, func(program.Record) bool { return true }) {
 			if err := v.each(d, r); err != nil {
 				return err
 			}
