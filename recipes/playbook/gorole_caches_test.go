@@ -98,7 +98,7 @@ func TestGoRoleWhoseCacheIsFilledBeforeAnEarlierTask(t *testing.T) {
 }
 
 func TestGoRoleThatRightlyKeepsItsCache(t *testing.T) {
-	for _, kind := range []string{"count", "count in one call", "count once", "rescue"} {
+	for _, kind := range []string{"count", "count in one call", "script in one call", "sum in one call", "count once", "rescue"} {
 		t.Run(kind, func(t *testing.T) {
 			l := newLab(t, "a", "b")
 			path := l.write("count", "100")
@@ -111,6 +111,10 @@ func TestGoRoleThatRightlyKeepsItsCache(t *testing.T) {
 					h.Do(s.ship(number()))
 				case "count in one call":
 					h.Do(s.write("count", number()+1), s.ship(number()))
+				case "script in one call":
+					h.Do(s.run(sh.Script(fmt.Sprintf("echo %d >$$; mv $$ count", number()+1))), s.ship(number()))
+				case "sum in one call":
+					h.Do(s.run(sh.Script(fmt.Sprintf("expr %d + 1 >$$; mv $$ count", number()))), s.ship(number()))
 				case "count once":
 					playbook.Task(h, fmt.Sprintf("{shell: expr %d + 1 >%s, run_once: true}", number(), path))
 					h.Do(s.ship(number()))
@@ -124,4 +128,16 @@ func TestGoRoleThatRightlyKeepsItsCache(t *testing.T) {
 			l.expect(l.read("a/app")+l.read("b/app"), "100100")
 		})
 	}
+}
+
+func TestGoRoleWhoseScriptCountsWithoutItsCache(t *testing.T) {
+	l := newLab(t, "a")
+	path := l.write("count", "100")
+	cached := sync.OnceValue(func() string { return string(recipes.Must(os.ReadFile(path))) })
+	l.goRole("roles/app", func(h *recipes.Host, _ *appState) error {
+		s := shipper{Host: h, dir: l.dir}
+		h.Do(s.run("n=$(cat count); expr $n + 1 >count"), s.ship(cached()))
+		return nil
+	})
+	l.fails("only once", l.play("\nroles: [app]"))
 }

@@ -57,7 +57,7 @@ func TestGoRoleWhoseCommandKeepsItsAnswer(t *testing.T) {
 		piped("grep -c . built"):                       {"1", false},
 		piped("date +%Y") + " | length":                {"4", false},
 		piped("openssl rand -hex 2 | wc -l | tr 0 1"):  {"1", false},
-		piped("uniq built | wc -l"):                    {"1", false},
+		piped("uniq built | wc -l"):                    {"1", true},
 		piped("expr same #' ~ 999999999 | random ~ '"): {"same", true},
 		piped("ls roles"):                              {"app", true},
 		piped("whoami") + " is string | int":           {"1", false},
@@ -188,4 +188,53 @@ func TestGoRoleWhoseCommandIsAScript(t *testing.T) {
 		l.apply(l.play(play))
 		l.expect(l.read("a/app")+l.read("count"), "22")
 	})
+}
+
+func TestGoRoleRunsAnUnknownProgramOnce(t *testing.T) {
+	for name, log := range map[string]string{"hidden effect": "cal*", "visible effect": "calls"} {
+		t.Run(name, func(t *testing.T) {
+			l := newShipperLab(t, buildAndShipName, "a")
+			l.write("calls", "")
+			l.write("token.sh", "test -s built && echo token$$ | tee -a "+log)
+			l.apply(l.play(withAppName(piped("sh token.sh"))))
+			l.expect(l.read("calls"), l.read("a/app"))
+		})
+	}
+}
+
+func TestGoRoleWhoseProgramPrintsPartOfAFile(t *testing.T) {
+	for part, fails := range map[string]bool{"$name": false, "$color": true} {
+		t.Run(part, func(t *testing.T) {
+			l := newShipperLab(t, func(s shipper) { s.Do(s.run("echo shop green >built"), s.ship(s.state.Name)) }, "a")
+			l.write("built", "shop blue\n")
+			l.write("part.sh", "read name color <built; echo "+part)
+			play := withAppName(piped("sh part.sh"))
+			if fails {
+				l.fails("out of date", l.play(play))
+			} else {
+				l.ships(play, "shop", true)
+			}
+		})
+	}
+}
+
+func TestGoRoleThatCountsWithAnUnknownProgram(t *testing.T) {
+	newShipperLab(t, func(s shipper) {
+		s.Do(s.write("count", s.state.Name+"0"))
+		s.Do(s.ship(s.state.Name))
+	}, "a").ships(withAppName(piped("uniq count")), "1", true)
+}
+
+func TestGoRoleLooksForNamedFilesWithoutEffects(t *testing.T) {
+	for _, keyword := range []string{"when: true", "run_once: true", "delegate_to: localhost"} {
+		t.Run(keyword, func(t *testing.T) {
+			l := newShipperLab(t, func(s shipper) {
+				s.Do(s.run("mkfifo pipe.sh; ln -s /dev/zero zero.sh; truncate -s 100G large.sh"))
+				script := "ls pipe.sh zero.sh large.sh >{{ " + piped("printf x >>calls; echo list") + " }}"
+				playbook.Task(s.Host, fmt.Sprintf("{shell: %q, args: {chdir: %q}, %s}", script, s.dir, keyword))
+			}, "a")
+			l.apply(l.play("\nroles: [app]"))
+			l.expect(l.read("calls"), "x")
+		})
+	}
 }

@@ -397,3 +397,23 @@ func TestGoRoleThatCountsAndBuildsOverSSH(t *testing.T) {
 		})
 	}
 }
+
+func TestGoRoleDoesNotRepeatABranchForAnUnchangedPart(t *testing.T) {
+	l := newSerialLab(t, "a")
+	t.Setenv("MANIFEST", l.write("manifest", "shop 1.2.3"))
+	var calls atomic.Int64
+	l.goRole("roles/app", func(h *recipes.Host, _ *appState) error {
+		s := shipper{Host: h, dir: l.dir}
+		name := strings.Fields(string(recipes.Must(os.ReadFile(os.Getenv("MANIFEST")))))[0]
+		h.After(h.Task(s.write("manifest", "shop 1.2.4")), func(h *recipes.Host, r recipes.Result) error {
+			if r.Changed { // a lookahead calls it too
+				calls.Add(1)
+			}
+			h.Do(s.ship(name))
+			return nil
+		})
+		return nil
+	})
+	l.apply(l.play("\nroles: [app]"))
+	l.expect(fmt.Sprint(calls.Load()), "1")
+}

@@ -104,3 +104,28 @@ func TestGoRoleThatChoosesAStepWithoutItsNewFile(t *testing.T) {
 		}
 	}, "a").ships("\nroles: [app]", "", true)
 }
+
+func TestGoRoleThatHasNothingToBackUpYet(t *testing.T) {
+	l := newShipperLab(t, func(s shipper) {
+		previous, err := os.ReadFile(s.dir + "/key")
+		s.Do(s.run("test -e key || echo first >key"))
+		if err == nil {
+			s.Do(s.write("key.bak", string(previous)))
+		}
+	}, "a")
+	for _, want := range []string{"", "first"} {
+		l.apply(l.play("\nroles: [app]"))
+		l.expect(l.read("key.bak"), want)
+	}
+}
+
+func TestGoRoleThatWouldCopyItsNewFile(t *testing.T) {
+	l := newShipperLab(t, func(s shipper) {
+		_, err := os.Stat(s.dir + "/key")
+		s.Do(s.run("echo new >key"))
+		if err == nil {
+			playbook.Task(s.Host, "copy: {src: "+s.dir+"/key, dest: "+s.dir+"/a/app}")
+		}
+	}, "a")
+	l.fails("has not run", l.play("\nroles: [app]"))
+}

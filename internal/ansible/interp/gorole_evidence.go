@@ -111,7 +111,8 @@ func (r *builtRole) countsWith(w *walker, cache cachedfile.Cache, path string, p
 		for _, s := range b.usersOf(cache) {
 			// The source shows only lines, so a script in the same call may not use the cache.
 			doubtful := lost && s != present.Step && s.Caller == present.Caller && s.Kind == program.Task && !localuse.WritesWholeFiles(s.Task)
-			if !doubtful && w.run.cached.Explains(b.textsOf(b.stepList, s), path, r.hasNamed(s, path)) {
+			texts := b.textsOf(b.stepList, s)
+			if (!doubtful || w.run.cached.Increments(texts, path)) && w.run.cached.Explains(texts, path, r.hasNamed(s, path)) {
 				return true
 			}
 		}
@@ -136,7 +137,7 @@ func (r *builtRole) hasNamed(s *program.Step, path string) bool {
 // them, and may differ because of them, so it needs a sign that a file is the cause.
 func (b *builtSteps) outdatesDespiteEffects(w *walker, s *program.Step) bool {
 	lost := b.hasLostContent(w, b.stepList, s)
-	if b.holdsFile && w.run.cached.Changed(b.role.reads) || lost && (b.holdsFile || b.role.probeForReads()) {
+	if b.holdsFile && w.run.cached.Affects(b.role.reads, b.textsOf(b.stepList, s)) || lost && (b.holdsFile || b.role.probeForReads()) {
 		b.compare(w)
 	}
 	now := b.counterparts(s)

@@ -54,7 +54,15 @@ func (r *builtRole) madeFiles() []string {
 
 // sendsAny reports whether a step of the latest build has one of some files, or another that the run has written.
 func (b *builtSteps) sendsAny(s *program.Step, files []string) bool {
-	shown := func(path string) bool { return cachedfile.Shows(b.textsOf(b.latest, s), path) }
+	texts, t := b.textsOf(b.latest, s), b.latest.writtenTask(s)
+	shown := func(path string) bool {
+		if t != nil && writtenArgument(t, "content") == "" && cachedfile.Quotes(texts, path) {
+			return true
+		}
+		// A step with the text of a new file may be its backup, which the first run rightly lacks.
+		existed := slices.Contains(b.role.writers[len(b.role.writers)-1].files, path)
+		return existed && cachedfile.Shows(texts, path)
+	}
 	return localuse.WrittenSince(s.Task, b.role.at) || slices.ContainsFunc(files, shown)
 }
 

@@ -44,8 +44,7 @@ type (
 		reads   []pluginRead         // of a filter or a test
 		stamps  map[string]fileState // of the files that a command names
 		call    string               // of a lookup
-		writes  bool                 // its command has changed one of those files
-		renewed *frozenAnswer        // after they have changed; may be nil
+		renewed *frozenAnswer        // after those files have changed; may be nil
 	}
 )
 
@@ -71,7 +70,7 @@ func (f *Frozen) Reset() {
 }
 
 // Rewind must precede each repetition of the evaluations, since equal calls may have had different answers.
-// With renew, a command gives its new answer once its files have changed.
+// With renew, a command that only reads gives its new answer once its files have changed.
 func (f *Frozen) Rewind(renew bool) {
 	clear(f.repeated)
 	f.renews, f.outdated = renew, nil

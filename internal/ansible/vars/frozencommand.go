@@ -21,7 +21,6 @@ import (
 type commandInputs struct {
 	files      []string // that they or their scripts name, and that exist
 	hidden     bool     // they may read more
-	writes     bool     // they name a file to write or remove
 	repeatable bool     // see [footprint.Repeatable]
 }
 
@@ -41,7 +40,6 @@ func (in *commandInputs) add(dir, command string) {
 	in.repeatable = in.repeatable && footprint.Repeatable(command)
 	work := controlnode.NewWork(dir).Script(command)
 	paths := slices.Concat(work.Reads, work.Mentions, work.Writes, work.Edits)
-	in.writes = in.writes || slices.ContainsFunc(slices.Concat(work.Writes, work.Edits), func(path string) bool { return path != os.DevNull })
 	if !in.repeatable && !ignoresFiles(command) {
 		paths = append(paths, cachedfile.Named(dir, command)...)
 	}
@@ -52,9 +50,7 @@ func (in *commandInputs) add(dir, command string) {
 	}
 	for _, path := range paths {
 		mode := modeOf(path)
-		if mode&fs.ModeNamedPipe != 0 { // a read empties it
-			in.repeatable, in.writes = false, true
-		}
+		in.repeatable = in.repeatable && mode&fs.ModeNamedPipe == 0 // a read empties it
 		if mode.IsRegular() && !slices.Contains(in.files, path) {
 			in.files = append(in.files, path)
 		}
@@ -76,10 +72,10 @@ func modeOf(path string) fs.FileMode {
 	return info.Mode()
 }
 
-// fileState has a digest if a command should not run again for a file that was written with the same content.
+// fileState has the content if the command cannot run again, to compare its answer with that.
 type fileState struct {
 	filestamp.Stamp
-	sum string
+	content cachedfile.Content
 }
 
 func (in commandInputs) stamps() map[string]fileState {
@@ -87,7 +83,7 @@ func (in commandInputs) stamps() map[string]fileState {
 	for _, path := range in.files {
 		state := fileState{Stamp: filestamp.Take(path)}
 		if !in.repeatable {
-			state.sum = cachedfile.Sum(path)
+			state.content = cachedfile.ContentOf(path)
 		}
 		stamps[path] = state
 	}
@@ -98,7 +94,7 @@ func (in commandInputs) stamps() map[string]fileState {
 func (in commandInputs) changedSince(stamps map[string]fileState) []string {
 	return slices.DeleteFunc(slices.Clone(in.files), func(path string) bool {
 		old, existed := stamps[path]
-		return existed && (old.Current() || old.sum != "" && old.sum == cachedfile.Sum(path))
+		return existed && (old.Current() || old.content.Known() && old.content == cachedfile.ContentOf(path))
 	})
 }
 
@@ -110,13 +106,12 @@ func runAndFreeze(v *View, q request, key string, run func() ([]any, error)) ([]
 	in := inputsOf(v, q)
 	stamps := in.stamps()
 	found, err := run()
-	a := &frozenAnswer{value: found, err: err, stamps: stamps, call: key, writes: in.writes}
+	a := &frozenAnswer{value: found, err: err, stamps: stamps, call: key}
 	if !in.repeatable {
 		after := inputsOf(v, q)
 		for _, path := range slices.Concat(in.files, after.files) {
 			if old, existed := stamps[path]; !existed || !old.Current() {
 				v.run.written.add(path, true)
-				a.writes = true
 			}
 		}
 		a.stamps = after.stamps()
@@ -129,8 +124,8 @@ func runAndFreeze(v *View, q request, key string, run func() ([]any, error)) ([]
 // place recognizes a call whose terms have changed.
 func (q request) place() string { return fmt.Sprint(q.at, q.plugin) }
 
-// frozenLookup answers a lookup in a repetition; see [Frozen.Rewind]. Ansible would run its command for each task.
-// Here it runs again only once a step has changed one of its files, and never if it is known to write.
+// frozenLookup answers a lookup in a repetition; see [Frozen.Rewind]. Only a command that is known just to read
+// runs again, since any other may have effects that hrun cannot see.
 func frozenLookup(v *View, q request, key string) ([]any, error) {
 	f := v.root.scope.Frozen
 	a, atPlace := f.nextAnswer(key), f.nextAnswer(q.place())
@@ -139,24 +134,52 @@ func frozenLookup(v *View, q request, key string) ([]any, error) {
 	}
 	in := inputsOf(v, q)
 	changed := in.changedSince(a.stamps)
-	byStep := slices.ContainsFunc(changed, func(path string) bool {
+	bySteps := slices.DeleteFunc(slices.Clone(changed), func(path string) bool {
 		byLookup, _ := v.run.written.get(path) // it may be a temporary file of each host
-		return !byLookup
+		return byLookup
 	})
-	if f.renews && byStep && !a.writes && (a.renewed == nil || len(in.changedSince(a.renewed.stamps)) > 0) {
+	if f.renews && len(bySteps) > 0 && in.repeatable && (a.renewed == nil || len(in.changedSince(a.renewed.stamps)) > 0) {
 		a.renewed = &frozenAnswer{stamps: in.stamps()}
 		a.renewed.value, a.renewed.err = lookup.Run(&surroundings{View: v}, q.plugin, q.terms, q.options)
 	}
 	if f.renews && a.renewed != nil && a.renewed.err == nil {
 		return a.renewed.value.([]any), nil
 	}
-	if byStep {
-		f.outdate(a, "its file has changed")
-	}
 	if len(changed) > 0 || in.hidden && f.renews {
 		warnOfFirstAnswer(v, q)
 	}
-	return a.value.([]any), a.err
+	if !f.renews || len(bySteps) == 0 {
+		return a.value.([]any), a.err
+	}
+	if in.repeatable {
+		f.outdate(a, "it fails with the new file")
+	}
+	return f.inferAnswer(a, bySteps), a.err
+}
+
+// inferAnswer stands in for a command whose files have changed. An answer that shows nothing of their old content,
+// such as a token, is still good.
+func (f *Frozen) inferAnswer(a *frozenAnswer, changed []string) []any {
+	texts := a.texts()
+	for _, path := range changed {
+		old, now := a.stamps[path].content, cachedfile.ContentOf(path)
+		switch {
+		case !old.Known() || !now.Known():
+		case old.Text() != "" && slices.Equal(texts, []string{old.Text()}): // a new build then shows whether the role counts
+			return []any{now.Text()}
+		case old.LeavesTrace(now, texts):
+			f.outdate(a, "its file has changed")
+		}
+	}
+	return a.value.([]any)
+}
+
+func (a *frozenAnswer) texts() (texts []string) {
+	for _, item := range a.value.([]any) {
+		text, _ := jinja.String(item) // no step has one that cannot be printed
+		texts = append(texts, text)
+	}
+	return texts
 }
 
 // newLookup is for a call that the first evaluation has not made. AtPlace is the one that it replaces, or nil.
@@ -186,8 +209,7 @@ func (f *Frozen) outdate(a *frozenAnswer, cause string) {
 	if !f.renews {
 		return
 	}
-	for _, item := range a.value.([]any) {
-		text, _ := jinja.String(item) // no step has one that cannot be printed
+	for _, text := range a.texts() {
 		f.outdated.keep(text, cause)
 	}
 }

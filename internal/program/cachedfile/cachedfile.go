@@ -6,6 +6,7 @@ package cachedfile
 import (
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"unicode"
@@ -121,12 +122,12 @@ func (w *Watch) NoteBuilt(c Cache, key string) {
 	}
 }
 
-// Changed reports whether one of some files has other content than when it was added.
-func (w *Watch) Changed(paths []string) bool {
+// Affects reports whether the change of one of some files matters to the texts of a step that was built from them.
+func (w *Watch) Affects(paths, texts []string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.refresh(0)
-	return slices.ContainsFunc(paths, func(name string) bool { return w.files[name] != nil && w.files[name].changed() })
+	return slices.ContainsFunc(paths, func(name string) bool { return w.files[name] != nil && w.files[name].affects(texts) })
 }
 
 // HasLost reports whether the texts of a step have the old content of any file, and not its new one.
@@ -150,6 +151,15 @@ func (w *Watch) Explains(texts []string, name string, named bool) bool {
 		}
 	}
 	return f.hasNew(texts)
+}
+
+// Increments reports whether a watched file is a number that has grown by one, and some texts have that sum.
+func (w *Watch) Increments(texts []string, name string) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	old, now := w.files[name].first.text, w.files[name].latest.text
+	n, err := strconv.Atoi(old)
+	return err == nil && now == strconv.Itoa(n+1) && containsAny(texts, []string{now, old + "+1", old + " + 1"})
 }
 
 func numbersIn(text string) map[string]int {
@@ -198,6 +208,11 @@ func (w *Watch) Judge(c Cache, key string, texts []string) (worst Verdict, stale
 
 func (f *watched) changed() bool { return f.latest.sum != f.first.sum }
 
+// affects is for a step that was built from the old file. It may use only a part that is still the same.
+func (f *watched) affects(texts []string) bool {
+	return f.changed() && (!f.first.sharesPart(f.latest) || f.first.leavesTrace(f.latest, texts))
+}
+
 func (f *watched) isIrregular() bool { return f.latest.sum == "" && !f.latest.missing }
 
 func (f *watched) hasNew(texts []string) bool {
@@ -213,11 +228,11 @@ func (f *watched) judge(c Cache, key string, texts []string) Verdict {
 	}
 	hasOld, hasNew := containsAny(texts, f.lost) || f.first.isAmong(texts), f.hasNew(texts)
 	sum, seen := f.builtWith[key]
-	predates := seen && sum != f.latest.sum
+	outdated := !hasOld && seen && sum != f.latest.sum && f.affects(texts)
 	switch {
 	case !hasOld && (hasNew || c.Preset):
 		return Current
-	case (hasOld || predates) && !hasNew && !c.Preset && f.changedAt <= c.StagesBefore:
+	case (hasOld || outdated) && !hasNew && !c.Preset && f.changedAt <= c.StagesBefore:
 		return Stale
 	}
 	return Unknown

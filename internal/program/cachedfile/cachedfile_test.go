@@ -99,3 +99,36 @@ func TestJudgeAStepThatHidesItsContent(t *testing.T) {
 		}
 	}
 }
+
+func TestJudgeAFileThatChangesInPart(t *testing.T) {
+	for name, c := range map[string]struct {
+		old, now, step string
+		want           Verdict
+	}{
+		"unchanged part":   {`{"name": "shop", "v": "1.2.3"}`, `{"name": "shop", "v": "1.2.4"}`, "name=shop", Unknown},
+		"derived from it":  {"shop 1.2.3", "shop 1.2.4", "SHOP", Unknown},
+		"major version":    {"1.2.3", "1.2.4", "v1", Unknown},
+		"digit by chance":  {"shop 1", "shop 2", "start shop; sleep 1", Unknown},
+		"changed word":     {"shop blue", "shop green", "color=blue", Stale},
+		"changed number":   {"shop 1", "shop 2", "1", Stale},
+		"changed line":     {"app=shop\nn=1", "app=shop\nn=2", "start n=1", Stale},
+		"shorter list":     {"alice\nbob", "alice\nbob\ncarol", "alice,bob", Stale},
+		"base64":           {"1.2.3\n", "1.2.4\n", "v: MS4yLjMK", Stale},
+		"hex":              {"1.2.3", "1.2.4", "312e322e33", Stale},
+		"nothing to start": {missing, "shop", "", Stale},
+	} {
+		t.Run(name, func(t *testing.T) {
+			path := t.TempDir() + "/file"
+			cache := Cache{Paths: []string{path}, Complete: true}
+			var w Watch
+			for _, text := range []string{c.old, c.now} {
+				write(t, path, text)
+				w.Refresh([]Cache{cache}, 0)
+				w.NoteBuilt(cache, "step")
+			}
+			if got, _ := w.Judge(cache, "step", []string{c.step}); got != c.want {
+				t.Errorf("got %d, want %d", got, c.want)
+			}
+		})
+	}
+}

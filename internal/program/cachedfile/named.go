@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"unique"
 )
 
 const (
@@ -87,12 +88,27 @@ func fits(path string, size int64) bool {
 	return err == nil && info.Mode().IsRegular() && info.Size() <= size
 }
 
-// Sum returns the digest of a regular file, or "" if it is large or cannot be read.
-func Sum(path string) string {
-	if !fits(path, maxText) {
-		return ""
+// Content is what a file has held, perhaps a secret. Equal ones share their memory, since each host may keep one.
+type Content struct{ of unique.Handle[version] }
+
+// ContentOf reads a file, unless it is large or not regular.
+func ContentOf(path string) Content {
+	var v version
+	if fits(path, maxText) {
+		v = read(path)
 	}
-	return read(path).sum
+	return Content{unique.Make(version{sum: v.sum, text: v.text})}
+}
+
+// Known reports whether the file has been read.
+func (c Content) Known() bool { return c != Content{} && c.of.Value().sum != "" }
+
+// Text returns a known content without the white space around it.
+func (c Content) Text() string { return c.of.Value().text }
+
+// LeavesTrace reports whether some texts that come from a known content have what a later one has lost.
+func (c Content) LeavesTrace(later Content, texts []string) bool {
+	return c.of.Value().leavesTrace(later.of.Value(), texts)
 }
 
 // Quotes reports whether one of some texts has another, other than within a longer word or number.
@@ -101,11 +117,8 @@ func Quotes(texts []string, other string) bool {
 	return v.isAmong(texts) || len(v.text) >= minQuote && containsAny(texts, []string{v.text})
 }
 
-// Shows reports whether some texts have the path of a file, or one of its first lines.
+// Shows reports whether some texts have one of the first lines of a file.
 func Shows(texts []string, path string) bool {
-	marks := []string{path}
-	if fits(path, maxText) {
-		marks = append(marks, strings.SplitN(read(path).text, "\n", maxMarks)...)
-	}
-	return slices.ContainsFunc(marks, func(mark string) bool { return Quotes(texts, mark) })
+	quoted := func(line string) bool { return Quotes(texts, line) }
+	return fits(path, maxText) && slices.ContainsFunc(strings.SplitN(read(path).text, "\n", maxMarks), quoted)
 }

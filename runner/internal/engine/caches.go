@@ -13,8 +13,8 @@ import (
 
 // caches follows the local files that a recipe reads in its first build only; see package cachedfile.
 //
-// Invariant: the run fails at its end if a step has the old content, or was built before the change and does not
-// show the new one, although the recipe reads the file after the stage that changes it. Otherwise it may warn.
+// Invariant: the run fails at its end if a step has the old content, or was built before all of the file changed,
+// although the recipe reads the file after the stage that changes it. Otherwise it may warn.
 type caches struct {
 	watch   cachedfile.Watch
 	written bool // a step may have written a file that the recipe reads
