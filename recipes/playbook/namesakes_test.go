@@ -339,3 +339,56 @@ func TestNamesakeIsKnownByTheVariablesThatTasksSet(t *testing.T) {
 		})
 	}
 }
+
+const uploadCommon = `{copy: {content: x, dest: "{{ dir }}/common"}, notify: migrate}`
+
+func TestNamesakeInAnotherPlayMayHaveOtherValues(t *testing.T) {
+	const handlers = "\nhandlers: [{" + migrateWord + "}]"
+	const common = "\ntasks: [" + uploadCommon + "]"
+	for name, body := range map[string]string{
+		"lookup":             `vars: {word: "{{ lookup('file', 'WORD.txt') }}"}` + common + handlers,
+		"hostvars":           `vars: {word: "{{ hostvars.a.missing | default('WORD') }}"}` + common + handlers,
+		"later set_fact":     "tasks: [" + uploadCommon + ", {set_fact: {word: WORD}}]" + handlers,
+		"later include_vars": "vars: {word: default}\ntasks: [" + uploadCommon + ", {include_vars: WORD-vars.yml}]" + handlers,
+		"no_log is off":      "no_log: false\nvars: {word: WORD}" + common + handlers,
+		"module_defaults": "module_defaults: {ansible.builtin.shell: {stdin: WORD}}" + common +
+			"\nhandlers: [{name: migrate, shell: 'cd {{ dir }} && read word && test ! -e locked$word && echo $word >>log'}]",
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a")
+			site := func(l *lab, word string) recipes.Recipe {
+				l.write(word+".txt", word)
+				l.write(word+"-vars.yml", "word: "+word)
+				return l.playIn(word+".yml", "\n"+strings.ReplaceAll(body, "WORD", word))
+			}
+			l.leavePending(site, "shop")
+			l.apply(site(l, "blog"))
+			l.apply(site(l, "shop"))
+			l.expect(l.read("a/log")+l.records(), "blog shop")
+		})
+	}
+}
+
+func TestRetryThatSkipsTasksLeavesNoCopy(t *testing.T) {
+	const (
+		first = `{copy: {content: x, dest: "{{ dir }}/first"}, register: first}`
+		fact  = "{set_fact: {file: conf}}"
+		cause = `{copy: {content: x, dest: "{{ dir }}/{{ file }}"}, notify: migrate}`
+	)
+	once := func(tasks string) string { return "{when: first is changed, block: [" + tasks + "]}" }
+	for name, tasks := range map[string]string{
+		"set_fact":               once(fact + ", " + cause),
+		"the notifier before it": once(uploadCommon) + ", " + fact + ", " + cause,
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a")
+			site := func(l *lab, word string) recipes.Recipe {
+				handler := strings.ReplaceAll(migrateWord, "word", "item") + ", loop: [" + word + "]"
+				return l.play("\ntasks: [" + first + ", " + tasks + "]\nhandlers: [{" + handler + "}]")
+			}
+			l.leavePending(site, "shop")
+			l.apply(site(l, "shop"))
+			l.expect(l.read("a/log")+l.records(), "shop")
+		})
+	}
+}

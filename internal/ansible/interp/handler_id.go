@@ -2,16 +2,19 @@ package interp
 
 import (
 	"cmp"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/handlerid"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/internal/redact"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
@@ -41,11 +44,49 @@ func (h *handler) id(w *walker) handlerid.ID {
 		h.usage.id = d.inGoRole(h, code, home)
 		return h.usage.id
 	}
-	y := d.handler(h.task, h.scope)
-	y.Home = home
+	y := d.inPlay(h, home)
 	y.Causes = h.causes(&d)
 	h.usage.id = handlerid.OfYAML(y, hide)
+	if d.readsAny(w.handlerInputs().assigned) {
+		h.usage.id = h.usage.id.With(d.acrossFacts(h, home))
+	}
 	return h.usage.id
+}
+
+// inPlay makes the play a part of the action if another one could give it other values unnoticed.
+func (d *identifier) inPlay(h *handler, home string) handlerid.YAML {
+	y := d.handler(h.task, h.scope)
+	y.Home = home
+	if slices.ContainsFunc(d.read, readsOutside) || d.isAssignedLater(h) {
+		y.Calls = append(y.Calls, handlerid.Call{"play": home})
+	}
+	return y
+}
+
+// isAssignedLater reports whether a task may set a variable of the handler after its first notification.
+// The include_vars of other roles do not count, since most plays have some.
+func (d *identifier) isAssignedLater(h *handler) bool {
+	in := d.walker.handlerInputs()
+	first := slices.IndexFunc(in.notifiers, h.isNotifiedBy)
+	return len(d.read) > 0 && slices.ContainsFunc(in.setters, func(s setter) bool {
+		role := s.scope.qualified("")
+		loadsAny := s.task.Module == "include_vars" && (role == "" || role == h.scope.qualified(""))
+		return s.notifiersBefore > first && (loadsAny || d.readsAny(s.names))
+	})
+}
+
+// acrossFacts returns the keys by which a run that has the values of set_fact and one that lacks them know each
+// other, since a retry may skip that task, or the notifier before it. Two runs with other values still differ.
+func (d *identifier) acrossFacts(h *handler, home string) handlerid.ID {
+	blind := identifier{walker: d.walker, hide: d.hide, ignoresFacts: true}
+	y := blind.inPlay(h, home)
+	y.Causes = blind.causes(h)
+	note := handlerid.OfYAML(y, d.hide).Note()
+	with, without := []string{stepid.Short("with facts", note)}, []string{stepid.Short("without facts", note)}
+	if note == h.usage.id.Note() {
+		return handlerid.ID{Offered: without, Accepted: with}
+	}
+	return handlerid.ID{Offered: with, Accepted: without}
 }
 
 // inGoRole gives the same ID whether the host has reached the role, or knows only the names of its handlers.
@@ -78,7 +119,15 @@ func (s *Single) Describe(hide handlerid.Hide) handlerid.YAML {
 // handlerInputs is what the tasks of a play mean for the IDs of its handlers.
 type handlerInputs struct {
 	notifiers []foundTask
+	setters   []setter
 	assigned  map[string]bool // by set_fact
+}
+
+// setter is a set_fact or an include_vars.
+type setter struct {
+	foundTask
+	names           map[string]bool // of a set_fact
+	notifiersBefore int
 }
 
 func (p *Play) findHandlerInputs() handlerInputs {
@@ -87,16 +136,25 @@ func (p *Play) findHandlerInputs() handlerInputs {
 		if len(found.scope.keywords.Notify) > 0 {
 			in.notifiers = append(in.notifiers, found)
 		}
-		if found.task.Module != "set_fact" {
-			return
-		}
-		for _, args := range found.task.Args {
-			for _, e := range args.Pairs {
-				in.assigned[e.Key] = true
+		switch found.task.Module {
+		case "include_vars":
+			in.setters = append(in.setters, setter{found, nil, len(in.notifiers)})
+		case "set_fact":
+			names := map[string]bool{}
+			for _, args := range found.task.Args {
+				for _, e := range args.Pairs {
+					names[e.Key] = true
+				}
 			}
+			maps.Copy(in.assigned, names)
+			in.setters = append(in.setters, setter{found, names, len(in.notifiers)})
 		}
 	})
 	return in
+}
+
+func (h *handler) isNotifiedBy(found foundTask) bool {
+	return slices.ContainsFunc(found.scope.keywords.Notify, h.isMeantBy)
 }
 
 // isMeantBy goes by what is written, so any template may mean the handler.
@@ -111,19 +169,31 @@ func (h *handler) causes(d *identifier) []string {
 			return other.usage.causes
 		}
 	}
-	for _, found := range d.walker.handlerInputs().notifiers {
-		if slices.ContainsFunc(found.scope.keywords.Notify, h.isMeantBy) {
-			h.usage.causes = append(h.usage.causes, d.cause(found.task, found.scope))
-		}
-	}
+	h.usage.causes = d.causes(h)
 	return h.usage.causes
 }
 
 // identifier evaluates templates as far as the next run would get the same, and no secret is involved.
 type identifier struct {
-	walker  *walker
-	hide    handlerid.Hide
-	partial bool // something was left out
+	walker       *walker
+	hide         handlerid.Hide
+	ignoresFacts bool // as if no set_fact had run yet
+
+	partial bool     // something was left out
+	read    []string // the names in the templates so far
+}
+
+func (d *identifier) readsAny(names map[string]bool) bool {
+	return slices.ContainsFunc(d.read, func(name string) bool { return names[name] })
+}
+
+func (d *identifier) causes(h *handler) (causes []string) {
+	for _, found := range d.walker.handlerInputs().notifiers {
+		if h.isNotifiedBy(found) {
+			causes = append(causes, d.cause(found.task, found.scope))
+		}
+	}
+	return causes
 }
 
 func (d *identifier) handler(t *project.Task, sc *scope) (y handlerid.YAML) {
@@ -132,10 +202,11 @@ func (d *identifier) handler(t *project.Task, sc *scope) (y handlerid.YAML) {
 		call := handlerid.Call{}
 		for name, text := range written {
 			call[name] = d.text(text, found.scope)
+			d.partial = d.partial || text == encryptedEntry
 		}
 		y.Written = append(y.Written, written)
 		y.Calls = append(y.Calls, call)
-		d.partial = d.partial || found.opaque || found.scope.keywords.NoLog != nil
+		d.partial = d.partial || found.opaque || mayHaveNoLog(&found.scope.keywords)
 	})
 	y.Partial = d.partial
 	return y
@@ -147,10 +218,17 @@ func (d *identifier) cause(t *project.Task, sc *scope) string {
 	return strings.Join([]string{t.Name, t.Module, d.text(cmp.Or(call["dest"], call["path"], call["name"]), sc)}, " ")
 }
 
+func mayHaveNoLog(k *project.Keywords) bool {
+	return k.NoLog != nil && !keyword.IsFalse([]value.Node{*k.NoLog})
+}
+
 func writtenCall(t *project.Task, k *project.Keywords) handlerid.Call {
 	call := handlerid.Call{"module": t.Module}
-	if k.NoLog != nil {
+	if mayHaveNoLog(k) {
 		return call
+	}
+	for _, defaults := range k.ModuleDefaults {
+		addModuleDefaults(call, t, defaults)
 	}
 	addEntries(call, "", t.Args...)
 	addEntries(call, "environment", k.Environment...)
@@ -164,9 +242,31 @@ func writtenCall(t *project.Task, k *project.Keywords) handlerid.Call {
 	return call
 }
 
+// addModuleDefaults takes any template or action group to apply, since only Ansible knows a group's modules.
+func addModuleDefaults(call handlerid.Call, t *project.Task, defaults value.Node) {
+	if defaults.Kind != value.Mapping {
+		addEntries(call, "module_defaults", defaults)
+	}
+	for _, e := range defaults.Pairs {
+		switch {
+		case strings.HasPrefix(e.Key, "group/"):
+			addEntries(call, e.Key, e.Value)
+		case project.ShortName(e.Key) == project.ShortName(t.Action):
+			addEntries(call, "", e.Value)
+		}
+	}
+}
+
+// encryptedEntry stands for a value from a vault. No digest includes an empty entry.
+const encryptedEntry = ""
+
 func addEntries(call handlerid.Call, name string, nodes ...value.Node) {
 	for _, n := range nodes {
-		if n.Text != "" && !n.Secret && !n.Place.Sealed {
+		switch {
+		case n.Text == "":
+		case n.Secret || n.Place.Sealed:
+			call[name] = encryptedEntry
+		default:
 			call[name] = n.Text
 		}
 		for i, item := range n.Items {
@@ -212,9 +312,10 @@ func (d *identifier) evaluate(template string, sc *scope) (text string, lasts bo
 	n := value.Node{Place: sc.keywords.Place, Kind: value.Text, Text: template}
 	names := map[string]bool{}
 	view.Mention(names, n, false)
+	d.read = slices.AppendSeq(d.read, maps.Keys(names))
 	for name := range names {
 		_, isSet := w.state.Set(name)
-		isSetLater := !isSet && w.handlerInputs().assigned[name]
+		isSetLater := (!isSet || d.ignoresFacts) && w.handlerInputs().assigned[name]
 		if isSetLater || secret.IsCoreName(name) || readsOutside(name) {
 			return "", false
 		}
@@ -225,11 +326,28 @@ func (d *identifier) evaluate(template string, sc *scope) (text string, lasts bo
 	}
 	for name := range names { // a filter may have disguised a secret
 		v, _, _ := view.Var(name)
-		if source, isText := v.(string); isText && d.isSecret(source) {
+		if d.holdsSecret(v, names) {
 			return "", false
 		}
 	}
 	return text, true
+}
+
+// holdsSecret looks only at the keys that a template names, if any, so that app.name counts despite app.pin.
+func (d *identifier) holdsSecret(v any, names map[string]bool) bool {
+	parts, _ := jinja.List(v)
+	if m, isMapping := v.(*jinja.Dict); isMapping {
+		for name := range names {
+			if part, found := m.Lookup(name); found {
+				parts = append(parts, part)
+			}
+		}
+	}
+	if len(parts) > 0 {
+		return slices.ContainsFunc(parts, func(part any) bool { return d.holdsSecret(part, names) })
+	}
+	text, _ := jinja.String(v)
+	return v != nil && d.isSecret(text)
 }
 
 func (d *identifier) isSecret(text string) bool {

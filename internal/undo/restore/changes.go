@@ -167,11 +167,14 @@ print_markers() {
 	done
 }
 
+# judge_marker takes the last notes of each handler, since namesakes in several plays share a marker.
 judge_marker() {
-	notes=- notified= due= verdict=
+	notes=- others= owner= notified= due= verdict=
 	while read -r word task _ text; do
 		eval "paths=\${paths_$task-} units=\${units_$task-} command=\${command_$task-}"
 		if [ "$word" = notify ]; then
+			case $text in "$owner"*) ;; *) others=$others$notes ;; esac
+			case $text in 'handler 1 '*) owner=${text%%\\n*} ;; *) owner= ;; esac
 			notes=$text notified=yes
 			if ! is_held $task && [ "$paths" != done ]; then due=yes; fi
 			if [ -n "$command" ] && [ -n "$restores" ]; then due=yes; fi # it may have run because of a restored file
@@ -182,6 +185,7 @@ judge_marker() {
 		fi
 	done
 	if [ -z "$notified" ] && [ -n "$restores$no_paths" ]; then due=yes; fi
+	[ -z "$others" ] || notes=$others${notes#-}
 	if [ -n "$due" ]; then say "${verdict:-pending}" "$marker" "$notes"; fi
 }
 `

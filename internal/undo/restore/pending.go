@@ -1,19 +1,31 @@
 package restore
 
 import (
+	"strings"
+
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/handlerid"
 	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// markPending writes the [program.Marker] whose file is $marker, with $notes unless it has its own. It gets no
-// time, so that no restart during the undo can satisfy it.
+// markPending writes the [program.Marker] whose file is $marker, with $notes unless it has those of the same
+// handler. A namesake's notes stay first, and the origin, which has no newline, last. It gets no time, so that no
+// restart during the undo can satisfy it.
 const markPending = `(
 mkdir -p "$hrun_state"/owed && cd "$hrun_state"/owed && umask 077 || exit
 { read -r boot </proc/sys/kernel/random/boot_id || boot=-; } 2>/dev/null
-{ echo "$boot -" && if [ -f "$marker" ]; then tail -n +2 "$marker"; else printf %s "$notes"; fi; } >.new &&
+kept= origin=
+if [ -f "$marker" ]; then
+	{ read -r _; while IFS= read -r origin; do kept="$kept$origin
+"; done; } <"$marker" || exit
+	printf %s "$notes" | while IFS= read -r note; do
+		case $note in 'handler 1 '*) grep -qxF "$note" "$marker" || exit 1 ;; esac
+	done && notes=
+fi
+printf '%s -\n%s' "$boot" "$kept$notes$origin" >.new &&
 mv -f .new "$marker" && ` + atomicwrite.Sync + ` "$marker" .
 )`
 
@@ -38,10 +50,16 @@ func (p Pending) Intent(string) hostrecord.Intent {
 	return hostrecord.Intent{Notifies: []hostrecord.Marker{p.Marker}}
 }
 
-// Probe prints "pending" if the marker is there, and has no time.
+// Probe prints "pending" if the marker is there, has no time, and is not just that of a namesake.
 func (p Pending) Probe() sh.Script {
+	var isOwn sh.Script
+	for note := range strings.SplitSeq(p.Marker.Notes, "\n") {
+		if handlerid.IsNote(note) {
+			isOwn += " && grep -qxF " + sh.Word(note) + ` "$marker"`
+		}
+	}
 	return `marker="$hrun_state"/owed/` + sh.Word(p.Marker.File) + `
-if [ -f "$marker" ] && read -r _ at <"$marker" && [ "$at" = - ]; then printf pending; else printf done; fi`
+if [ -f "$marker" ] && read -r _ at <"$marker" && [ "$at" = - ]` + isOwn + `; then printf pending; else printf done; fi`
 }
 
 // Sample implements [tasks.Sampler].
