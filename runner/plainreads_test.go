@@ -64,6 +64,7 @@ func TestUntestableWorkFailsOnlyIfItsFileHasChanged(t *testing.T) {
 
 // movingConfig is like auditedConfig, but reads its file from another working directory.
 type movingConfig struct {
+	Dir    string
 	Script sh.Script
 
 	mu    sync.Mutex
@@ -72,16 +73,16 @@ type movingConfig struct {
 
 func (r *movingConfig) Build(p *recipes.Play) error {
 	home, _ := os.Getwd()
-	_ = os.Chdir("current")
-	text := recipes.Must(os.ReadFile("config"))
+	_ = os.Chdir(r.Dir + "/current")
+	text := recipes.Must(os.ReadFile("job.go")) // this package has an unchanged namesake
 	_ = os.Chdir(home)
-	p.Stage("build", []inventory.Host{recipes.ControlNode(p.Inventory)}, adding(command.Run{Name: "build", Script: r.Script, Directory: home}))
+	p.Stage("build", []inventory.Host{recipes.ControlNode(p.Inventory)}, adding(command.Run{Name: "build", Script: r.Script, Directory: r.Dir}))
 	return p.On("web", recipes.RoleFunc(func(h *recipes.Host) error {
 		h.After(h.Task(command.Read{Name: "ask", Script: "true"}), func(h *recipes.Host, _ recipes.Result) error {
 			r.mu.Lock()
 			defer r.mu.Unlock()
 			r.hosts = append(r.hosts, h.Name)
-			h.Do(file.Content{Path: home + "/out/config", Body: string(text)})
+			h.Do(file.Content{Path: r.Dir + "/out/config", Body: string(text)})
 			return nil
 		})
 		return nil
@@ -89,15 +90,14 @@ func (r *movingConfig) Build(p *recipes.Play) error {
 }
 
 func TestUntestableWorkWhoseBuildChangesItsDirectory(t *testing.T) {
-	for script, fails := range map[sh.Script]bool{"echo other >current/app": false, "printf two >current/config": true} {
+	for script, fails := range map[sh.Script]bool{"echo other >current/app": false, "printf two >current/job.go": true} {
 		t.Run(string(script), func(t *testing.T) {
 			a := newArtifact(t, nil)
-			t.Chdir(a.dir)
-			err := os.CopyFS(a.dir, fstest.MapFS{"current/config": {Data: []byte("one")}, "config": {Data: []byte("namesake")}})
+			err := os.CopyFS(a.dir, fstest.MapFS{"current/job.go": {Data: []byte("one")}})
 			if err != nil {
 				t.Fatal(err)
 			}
-			_, err = a.client.Apply(t.Context(), &movingConfig{Script: script})
+			_, err = a.client.Apply(t.Context(), &movingConfig{Dir: a.dir, Script: script})
 			if (err != nil) != fails {
 				t.Errorf("error: %v", err)
 			}

@@ -199,8 +199,10 @@ tasks:
 			if err != nil {
 				t.Fatal(err)
 			}
-			l.write("roles/instance/tasks/main.yml", "["+writeConf+", "+gate+"]")
-			l.write("roles/instance/handlers/main.yml", "[{name: restart, "+echo("{{ inst }} {{ word }} {{ longer }} {{ nested.list[0] | b64decode }} {{ out.stdout }}")+"}]")
+			// The random directory may contain a short secret, and a variable with it would then count as one.
+			withPath := strings.NewReplacer("{{ dir }}", filepath.Join(l.dir, "a")).Replace
+			l.write("roles/instance/tasks/main.yml", withPath("["+writeConf+", "+gate+"]"))
+			l.write("roles/instance/handlers/main.yml", withPath("[{name: restart, "+echo("{{ inst }} {{ word }} {{ longer }} {{ nested.list[0] | b64decode }} {{ out.stdout }}")+"}]"))
 			var site playbook.Playbook
 			var records []string
 			for _, word := range words {

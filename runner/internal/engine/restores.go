@@ -20,7 +20,7 @@ import (
 // cannot see in advance. So once such a step has run on this machine, the files behind its new values are watched.
 //
 // Invariant: the run fails if the step's host writes one of them back, or if there is no file to watch. If the step
-// may still be a restore that has found nothing to do, the run warns. The old values are saved in each case.
+// may still be a restore that has found nothing to do, the run warns. It saves the old values that it has.
 
 const (
 	newContentHint = "for the new content, call Play.Result for the task that changes the file"
