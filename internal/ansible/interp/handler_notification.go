@@ -58,7 +58,7 @@ func parseNote(line string) (n note, ok bool) {
 // notification is this run's part of a record.
 type notification struct {
 	name   string // of the record: the handler's marker, and a digest of its instance if it has one
-	note   note   // zero if the handler has no variables, and is no condition
+	note   note   // zero unless the handler has variables or is a condition
 	varies bool   // the note has values that tasks have set
 }
 

@@ -65,7 +65,7 @@ func (y YAML) writtenKey(hide Hide) string {
 }
 
 // callOf returns a typed action as a playbook has it, so that pending work outlasts a conversion. It returns
-// nil if there is no such form.
+// nil if no module is equivalent.
 func callOf(action tasks.Action) (call Call) {
 	user, inner := program.UserOf(action)
 	switch a := inner.(type) {

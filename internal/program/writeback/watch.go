@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/localos/filestamp"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 )
 
 const (
@@ -39,10 +40,12 @@ func (v version) isUnread() bool { return v.info != nil && v.body == "" && v.inf
 
 // Find adds the files that have changed since a time, at some paths or below them. The search is
 // limited, and starts with the nearest files.
-func (w Watch) Find(paths []string, since time.Time) {
+func (w Watch) Find(roots []string, since time.Time) {
 	var queue []string
-	for _, path := range paths {
-		queue = append(queue, realPath(path))
+	for _, root := range roots {
+		if root != "" {
+			queue = append(queue, paths.Real(root))
+		}
 	}
 	seen, room := map[string]bool{}, maxContent
 	for i := 0; i < len(queue); i++ {
@@ -60,16 +63,6 @@ func (w Watch) Find(paths []string, since time.Time) {
 	}
 }
 
-// realPath returns "" for a path that does not exist.
-func realPath(path string) string {
-	absolute, err := filepath.Abs(path)
-	if err != nil || path == "" {
-		return ""
-	}
-	resolved, _ := filepath.EvalSymlinks(absolute)
-	return resolved
-}
-
 // isIgnored is true for the root, which is only the default directory of scripts, for the kernel's files,
 // and for directories that would use up the search.
 func isIgnored(path string) bool {
@@ -77,12 +70,12 @@ func isIgnored(path string) bool {
 	return slices.Contains([]string{"", "proc", "sys"}, top) || slices.Contains([]string{".git", "node_modules"}, filepath.Base(path))
 }
 
-func entriesOf(dir string, limit int) (paths []string) {
+func entriesOf(dir string, limit int) (all []string) {
 	entries, _ := os.ReadDir(dir) // the recipe cannot list it either
 	for _, e := range entries[:min(len(entries), limit)] {
-		paths = append(paths, filepath.Join(dir, e.Name()))
+		all = append(all, filepath.Join(dir, e.Name()))
 	}
-	return paths
+	return all
 }
 
 // Fate is what has happened to a file between two looks.
@@ -127,9 +120,9 @@ func (v version) fateOf(old version) Fate {
 }
 
 // Among returns the watched files that some paths lead to.
-func (w Watch) Among(paths []string) (found []string) {
-	for _, path := range paths {
-		resolved := realPath(path)
+func (w Watch) Among(names []string) (found []string) {
+	for _, name := range names {
+		resolved := paths.Real(name)
 		if _, watched := w[resolved]; watched {
 			found = append(found, resolved)
 		}

@@ -20,7 +20,7 @@ func (c *comparison) noteRescues(ctx context.Context) {
 		return
 	}
 	changed := c.changedIn(ctx, old, now, nil, func(b *sideBuild) stepList { return c.rescuesOf(b.Play) })
-	reason := "is in Rescue or Rollback, but has got a local file from after stage " + c.done[c.at].Name
+	reason := "is in Rescue or Rollback, but read a local file after stage " + c.done[c.at].Name + " changed it"
 	c.early.replace(changed, old, now, reason, "for the old content, read the file outside Build; "+newContentHint)
 }
 

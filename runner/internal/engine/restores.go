@@ -19,7 +19,7 @@ import (
 // A step that a new build has given a changed file may have been meant to restore it, in a way that writebacks.go
 // cannot see in advance. So once such a step has run on this machine, the files behind its new values are watched.
 //
-// Invariant: the run fails if the step's host writes one of them back, or if there is no file to watch. If the step
+// Invariant: the run fails if the step's host writes one of them back, or if hrun finds no changed file. If the step
 // may still be a restore that has found nothing to do, the run warns. It saves the old values that it has.
 
 const (
@@ -130,6 +130,6 @@ func (b *builder) saveDoubtfulRestores() {
 	}
 	slices.Sort(texts)
 	saved := writeback.SaveTexts(slices.Compact(texts))
-	b.run.events.Warn(warning.LocalFile.Labelf("%s has got the local files from after stage %s; in case it was meant to restore one, %s; "+
+	b.run.events.Warn(warning.LocalFile.Labelf("%s read local files after stage %s changed them; in case it was meant to restore one, %s; "+
 		"remove them, as they may hold secrets; to avoid this, call Play.Result for the task that changes the file", first.line, first.changedBy, saved))
 }

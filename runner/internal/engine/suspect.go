@@ -101,7 +101,7 @@ func (s *suspect) problemAfter(stage localStage) string {
 		for _, path := range s.sources {
 			fate := stage.fates[path]
 			if fate == writeback.Rewritten && t.Applied || fate == writeback.Untouched && slices.Contains(managed, path) {
-				return "seems to restore " + path + ", but has got the content from after stage " + s.changedBy
+				return "seems to restore " + path + ", but read it after stage " + s.changedBy + " changed local files"
 			}
 		}
 	}
