@@ -51,7 +51,7 @@ func (r *auditedRelease) readInBuild(h *recipes.Host) {
 }
 
 func (r *auditedRelease) readInside(h *recipes.Host) {
-	r.read("dist/app") // as for another task
+	recipes.Must(os.ReadFile(r.dir + "/dist/app")) // as for another task
 	h.After(h.Task(r.run("true")), func(h *recipes.Host, _ recipes.Result) error {
 		r.audit(h.Name)
 		h.Do(file.Content{Path: r.dir + "/out/app", Body: string(recipes.Must(os.ReadFile(r.dir + "/dist/app")))})

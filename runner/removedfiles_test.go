@@ -35,8 +35,8 @@ func TestRecipeThatRemovesALocalFile(t *testing.T) {
 		t.Run(c.stages, func(t *testing.T) {
 			t.Parallel()
 			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
-				a.read("input")
 				// The helpers in other test files would count as unknown code.
+				recipes.Must(os.ReadFile(a.dir + "/input"))
 				run := func(script sh.Script) tasks.Task {
 					return command.Run{Name: "script", Script: script, Directory: a.dir}
 				}

@@ -20,8 +20,8 @@ var (
 
 	fillsFirstArgument = lazyregexp.New(`^([cC]opy(N|Buffer)?|Execute(Template)?|Fprint(f|ln)?)$`)
 
-	// loads matches the calls of unknown code that may fill a variable with data of their own.
-	loads = lazyregexp.New(`^(Must)?(Copy|Decode|Execute|Fetch|Get|Load|Parse|Read|Refresh|Reload|Render|Scan|Unmarshal|WriteTo)`)
+	// loadsNothing matches the calls of unknown code that bring no data of their own. Any other may fill a variable.
+	loadsNothing = lazyregexp.New(`^(Must)?(Add|Check|Del|Delete|Inc|Set|Validate|Verify)$`)
 
 	errorOrCount = lazyregexp.New(`^(_|n|written|err\w*|\w*[eE]rr)$`)
 
@@ -87,11 +87,12 @@ func (t trace) holdsInField(n ast.Node, around []ast.Node) bool {
 // fillByCall follows a call of another package, as in io.Copy(buffer, file) or buffer.Write(text).
 func (t trace) fillByCall(call *ast.CallExpr, around []ast.Node) {
 	word := lastWord(call.Fun)
-	if keepsResult(around) || storesNothing().MatchString(word) {
+	mayLoad := t.counted == Possible && t.isUnknown(call, around)
+	if keepsResult(around) && !mayLoad || storesNothing().MatchString(word) {
 		return
 	}
 	var targets []name
-	if method, ok := call.Fun.(*ast.SelectorExpr); ok && !t.isPackage(method.X, around) {
+	if method, ok := call.Fun.(*ast.SelectorExpr); ok && !t.isPackage(method.X, around) && !keepsResult(around) {
 		targets = append(targets, t.of(method.X, around))
 	}
 	args := slices.DeleteFunc(slices.Clone(call.Args), func(arg ast.Expr) bool { return lastWord(arg) == "ctx" })
@@ -107,7 +108,7 @@ func (t trace) fillByCall(call *ast.CallExpr, around []ast.Node) {
 		return
 	}
 	holds := func(e ast.Expr) bool { return t.holds(e, around) }
-	if !loads().MatchString(word) && !holds(call.Fun) && !slices.ContainsFunc(call.Args, holds) {
+	if loadsNothing().MatchString(word) && !holds(call.Fun) && !slices.ContainsFunc(call.Args, holds) {
 		return
 	}
 	for _, target := range targets {

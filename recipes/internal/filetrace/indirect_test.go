@@ -8,7 +8,7 @@ import (
 
 const aroundCode = `package app
 
-import ("bytes"; "cmp"; "embed"; "encoding"; "fmt"; "io/fs"; "log/slog"; "slices"; "strings"; "sync"; "github.com/hrun-dev/hrun/recipes")
+import ("bytes"; "cmp"; "embed"; "encoding"; "fmt"; "io/fs"; "log/slog"; "slices"; "strings"; "sync"; "github.com/hrun-dev/hrun/files"; "github.com/hrun-dev/hrun/recipes")
 
 var (
 	embedded embed.FS
@@ -79,6 +79,9 @@ func TestIndirectValuesFromUnknownCode(t *testing.T) {
 		`var m encoding.TextMarshaler = a.Store; v, _ := m.MarshalText()`,
 		`v, _ := fs.ReadFile(either, "conf")`,
 		`v := &Config{}; lib.MustLoad("conf", v)`,
+		`v := &Config{}; lib.Populate(v)`,
+		`v := &Config{}; meta, err := lib.DecodeFile("conf", v)`,
+		`p.AddError(a.Config.FromFile("conf")); v := a.Config.Version`,
 		`p.AddError(a.Config.Reload()); v := a.Config.Version`,
 		`var v string; a.Store.Each(func(line string) { v += line })`,
 	} {
