@@ -53,6 +53,7 @@ type Work struct {
 
 	tags    [][]string // see [Work.tagSets]
 	section section
+	addedBy *branch // nil for the work of a build
 
 	// At most one of these is set.
 	options *options // from [Host.Task], or of a flush

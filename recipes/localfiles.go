@@ -297,6 +297,9 @@ func (p *Play) fileTraceWithout(unchanged map[string]bool, call program.Caller, 
 		}
 		file, line := call.Position()
 		text := p.readSource(file)
+		if len(text.own()) == 0 { // any step may have a file then; a function of After goes by the steps that it adds
+			return buildReads && b == nil
+		}
 		ignored := p.unchangedReads(call.Package(), text, unchanged)
 		key := trace{text.pkg, reads, fmt.Sprint(ignored)}
 		calls := program.PerJob(p.Context(), key, func() map[filetrace.Call]bool { return filetrace.Calls(text.files, reads, ignored...) })

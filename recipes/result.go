@@ -123,6 +123,11 @@ func (b *branch) cleansUp() bool {
 	return b != nil && (b.section.cleansUp() || b.outer.cleansUp())
 }
 
+// rescues is like cleansUp, but Always does not count.
+func (b *branch) rescues() bool {
+	return b != nil && (b.section.rescues() || b.outer.rescues())
+}
+
 // Result returns the result of a step of an earlier stage, on any host, or false if that
 // stage has not run yet. The recipe should then return nil: hrun runs the stages so far, and
 // builds the play again. Later stages can so depend on the result, and work on hosts that
@@ -222,6 +227,9 @@ func (h *Host) expand(b *branch, r Result, stageTags []string) (work []Work, e p
 	}
 	keeps := p.filter.selector(h.Work, stageTags)
 	work = slices.DeleteFunc(slices.Clone(h.Work), func(w Work) bool { return !keeps(w) })
+	for i := range work {
+		work[i].addedBy = b
+	}
 	return work, e, h.expansionError(append(h.errs, p.faults.ErrorOrNil()), outer)
 }
 

@@ -39,7 +39,9 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	c.collected.EndStage()
 	if len(c.changes) == 0 && c.late.changed == nil && !c.hasReplacedPair() {
 		c.finishOfStage()
-		c.lateCalls().checkRestores(ctx)
+		calls := c.lateCalls()
+		calls.checkRestores(ctx)
+		calls.checkRescues(ctx)
 		return false, nil
 	}
 	check := c.newLateCheck()
@@ -51,6 +53,7 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	c.checkKept()
 	check.findEarlyReads(ctx)
 	check.checkRestores(ctx)
+	check.checkRescues(ctx)
 	if len(c.changes) == 0 {
 		return false, check.verify(ctx)
 	}
@@ -125,7 +128,7 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 	if c.newOnly && outline.MayReset && !c.mayHaveUnseenFiles() {
 		return false, nil
 	}
-	if c.newOnly && outline.LacksSource {
+	if c.newOnly && c.collected.mayLoseResults() {
 		c.run.events.Warn(warning.LocalFile.Labelf("the recipe does not see the files that stage %s has made, since another build might reset "+
 			"what a function of After has collected; to use them, add a later stage even while they are missing", c.done[c.at].Name))
 		return false, nil

@@ -69,7 +69,7 @@ func madeBy(steps []stepid.Step, answers map[any]any) (all []stepid.Step) {
 		}
 		content, made := s.Made(answers)
 		if made {
-			all = append(all, stepid.Step{Host: s.Host, Title: s.Title, Line: s.Line, Content: content})
+			all = append(all, stepid.Step{Host: s.Host, Title: s.Title, Line: s.Line, Content: content, Rescues: s.Rescues, BuiltIn: s.BuiltIn})
 		}
 	}
 	return all

@@ -1,0 +1,99 @@
+package runner_test
+
+import (
+	"path/filepath"
+	"sync"
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// A program may be deployed without its source, which then cannot show that a script has a local file.
+
+func sourcelessScripts() map[string]func(a *artifact, p *recipes.Play, read func() string) error {
+	const reorder = "touch done; printf 'echo b a >out/app' >script"
+	var once sync.Once
+	return map[string]func(*artifact, *recipes.Play, func() string) error{
+		"After with side effects": func(a *artifact, p *recipes.Play, read func() string) error {
+			a.locally(p, "build", a.run(reorder))
+			return a.onWeb(p, func(h *recipes.Host) { doOnceWithoutSource(h, &once, a.run(sh.Script(read()))) })
+		},
+		"reordered in a chosen step": func(a *artifact, p *recipes.Play, read func() string) error {
+			if !a.lacks("done") {
+				return nil
+			}
+			a.locally(p, "build", a.run(reorder))
+			return a.onWeb(p, func(h *recipes.Host) { doWithoutSource(h, a.run(sh.Script(read()))) })
+		},
+		"removed afterwards": func(a *artifact, p *recipes.Play, read func() string) error {
+			return a.onWeb(p, func(h *recipes.Host) {
+				doWithoutSource(h, command.Run{Name: "build", Script: reorder, Directory: a.dir})
+				doWithoutSource(h, command.Run{Name: "use", Script: sh.Script(read()), Directory: a.dir})
+				doWithoutSource(h, command.Run{Name: "clean", Script: "rm script", Directory: a.dir})
+			})
+		},
+	}
+}
+
+func TestSourcelessScriptWithAChangedFileFails(t *testing.T) {
+	for name, stages := range sourcelessScripts() {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+				return stages(a, p, func() string { return a.read("script") })
+			})
+			a.write("script", "echo a b >out/app")
+			_ = a.expectError("local file")
+		})
+	}
+}
+
+// It must not run in parallel, since the reads of other tests would count.
+func TestSourcelessScriptWithoutAFileSucceeds(t *testing.T) {
+	for name, stages := range sourcelessScripts() {
+		t.Run(name, func(t *testing.T) {
+			a := newArtifact(t, func(a *artifact, p *recipes.Play) error { return stages(a, p, a.text) })
+			a.expectShipped(a.client.Apply(t.Context(), a))
+		})
+	}
+}
+
+// sourcelessReport collects results in a field, and has a stage for each file that it builds.
+type sourcelessReport struct {
+	*artifact
+	versions map[string]string
+}
+
+func (r *sourcelessReport) Build(p *recipes.Play) error {
+	r.versions = map[string]string{}
+	p.AddError(r.onWeb(p, func(h *recipes.Host) {
+		collectWithoutSource(h, h.Task(command.Read{Name: "version", Script: "printf 1.2"}), r.versions)
+	}))
+	r.locally(p, "build", r.compile(""))
+	for range recipes.Must(filepath.Glob(r.dir + "/dist/*")) {
+		p.AddError(r.ship(p))
+	}
+	return nil
+}
+
+func TestSourcelessCollectorBeforeNewStages(t *testing.T) {
+	t.Parallel()
+	r := &sourcelessReport{artifact: newArtifact(t, nil)}
+	r.expectShipped(r.client.Apply(t.Context(), r))
+	if r.versions["web"] != "1.2" {
+		t.Errorf("collected %v", r.versions)
+	}
+}
+
+//line missing.go:400
+func doWithoutSource(h *recipes.Host, task tasks.Task) { h.Do(task) }
+
+func doOnceWithoutSource(h *recipes.Host, once *sync.Once, task tasks.Task) {
+	h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error {
+		once.Do(func() { h.Do(task) })
+		return nil
+	})
+}
