@@ -16,10 +16,10 @@ import (
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
 
-const (
-	idPrefix   = "handler 1 " // with its version; the keys follow
-	builtInKey = "built-in"
-)
+// NotePrefix starts an [ID.Note], and has its version. The keys follow.
+const NotePrefix = "handler 1 "
+
+const builtInKey = "built-in"
 
 // ID has several short digests of a handler or a rolling update. Any one of them identifies it, so that a
 // user can fix its script, or change the tasks that notify it.
@@ -173,15 +173,15 @@ func (id ID) Note() string {
 	if id.IsZero() {
 		return ""
 	}
-	return idPrefix + strings.Join(slices.Concat(id.Keys, id.Offered), " ")
+	return NotePrefix + strings.Join(slices.Concat(id.Keys, id.Offered), " ")
 }
 
 // IsNote reports whether a line of a marker is from [ID.Note].
-func IsNote(line string) bool { return strings.HasPrefix(line, idPrefix) }
+func IsNote(line string) bool { return strings.HasPrefix(line, NotePrefix) }
 
 // Owns reports whether a line of a marker is the note of this handler, perhaps from before an edit.
 func (id ID) Owns(line string) bool {
-	keys, isNote := strings.CutPrefix(line, idPrefix)
+	keys, isNote := strings.CutPrefix(line, NotePrefix)
 	return isNote && slices.ContainsFunc(strings.Fields(keys), func(key string) bool {
 		return slices.Contains(id.Keys, key) || slices.Contains(id.Accepted, key)
 	})

@@ -2,6 +2,7 @@ package handlerid_test
 
 import (
 	"fmt"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -19,6 +20,7 @@ const (
 	storedNote   = "handler 1 20561d02 7dc2784f"
 	storedCopy   = "restart [cc2dd247]"
 	storedBeside = "beside 1 to-warm+up"
+	storedValues = `beside-values 1 to-warm+up {"v": 1}`
 )
 
 func idOf(script sh.Script, causes ...string) handlerid.ID {
@@ -59,6 +61,20 @@ func TestMatch(t *testing.T) {
 		if got != c.want {
 			t.Errorf("%s: got %s, want %s", rule, got, c.want)
 		}
+	}
+}
+
+func TestCopyStoresTheValuesOfOtherMarkers(t *testing.T) {
+	isDeclared := func(string) bool { return true }
+	left := []program.Record{{Name: "restart", Notes: []string{storedNote}}, {Name: "warm up", Notes: []string{`{"v": 1}`}}}
+	stored := program.Record{Name: storedCopy, Notes: []string{storedNote, storedBeside, storedValues}}
+	copies := idOf("restart blog").SetAside(left[0], left, isDeclared)
+	if !reflect.DeepEqual(copies, []program.Record{stored}) {
+		t.Errorf("the copies are %v", copies)
+	}
+	restored := idOf("restart shop").Restore(stored, isDeclared)
+	if len(restored) != 2 || !reflect.DeepEqual(restored[1], left[1]) {
+		t.Errorf("the restored markers are %v", restored)
 	}
 }
 

@@ -2,6 +2,7 @@ package restore
 
 import (
 	"github.com/hrun-dev/hrun/internal/hostrecord"
+	"github.com/hrun-dev/hrun/internal/program/handlerid"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -174,7 +175,7 @@ judge_marker() {
 		eval "paths=\${paths_$task-} units=\${units_$task-} command=\${command_$task-}"
 		if [ "$word" = notify ]; then
 			case $text in "$owner"*) ;; *) others=$others$notes ;; esac
-			case $text in 'handler 1 '*) owner=${text%%\\n*} ;; *) owner= ;; esac
+			case $text in '` + handlerid.NotePrefix + `'*) owner=${text%%\\n*} ;; *) owner= ;; esac
 			notes=$text notified=yes
 			if ! is_held $task && [ "$paths" != done ]; then due=yes; fi
 			if [ -n "$command" ] && [ -n "$restores" ]; then due=yes; fi # it may have run because of a restored file

@@ -22,7 +22,7 @@ if [ -f "$marker" ]; then
 	{ read -r _; while IFS= read -r origin; do kept="$kept$origin
 "; done; } <"$marker" || exit
 	printf %s "$notes" | while IFS= read -r note; do
-		case $note in 'handler 1 '*) grep -qxF "$note" "$marker" || exit 1 ;; esac
+		case $note in '` + handlerid.NotePrefix + `'*) grep -qxF "$note" "$marker" || exit 1 ;; esac
 	done && notes=
 fi
 printf '%s -\n%s' "$boot" "$kept$notes$origin" >.new &&
