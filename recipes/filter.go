@@ -139,6 +139,7 @@ func (f Filter) trimStage(s *Stage, incomplete map[string]bool) {
 func (f Filter) trimTasks(h *Host, stageTags []string) []*Handler {
 	wanted := map[*Handler]bool{}
 	keeps := f.selector(h.Work, stageTags)
+	h.unfiltered = slices.Clone(h.Work)
 	h.Work = slices.DeleteFunc(h.Work, func(w Work) bool {
 		keep, notified := keeps(w), w.Notify
 		if keep && (w.branch != nil || w.framed() != nil) { // it may notify any
@@ -153,6 +154,14 @@ func (f Filter) trimTasks(h *Host, stageTags []string) []*Handler {
 		keep, notified := wanted[hd]
 		return !keep && (notified || !f.selects(stageTags))
 	})
+}
+
+// titles implements [program.Part.Titles].
+func (h *Host) titles() (all []string) {
+	for _, w := range slices.Concat(h.unfiltered, h.Work) {
+		all = append(all, w.Task.String())
+	}
+	return all
 }
 
 // selector returns a function that reports which of the work stays. Unless it is skipped by

@@ -16,11 +16,12 @@ type Host struct {
 	Handlers []*Handler // in the order of declaration
 	Rolling  *Rolling   // see [Host.RollingUpdate]
 
-	play      *Play           // nil if the host is not part of a play
-	reported  map[string]bool // the errors that the play has, by text
-	declared  []declaration
-	frame     program.Frame  // nil unless it has tasks or handlers in YAML
-	rollingAt program.Caller // of [Host.RollingUpdate]
+	play       *Play           // nil if the host is not part of a play
+	reported   map[string]bool // the errors that the play has, by text
+	declared   []declaration
+	frame      program.Frame  // nil unless it has tasks or handlers in YAML
+	rollingAt  program.Caller // of [Host.RollingUpdate]
+	unfiltered []Work         // nil unless a [Filter] has seen the work
 	inPlay
 	draft
 }

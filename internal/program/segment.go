@@ -42,6 +42,9 @@ type Part struct {
 	Caller              Caller // of Host.RollingUpdate, or of its first handler
 
 	Flattened []*Part // those that [Flatten] has made it from
+
+	// Titles returns those of the host's tasks in the whole stage, even if a filter has left them out. It may be nil.
+	Titles func() []string
 }
 
 // Batches says how many of all hosts a batch holds. Batches are counted from 0.

@@ -46,9 +46,10 @@ func (h *handler) id(w *walker) handlerid.ID {
 	}
 	y := d.inPlay(h, home)
 	y.Causes = h.causes(&d)
+	y.Setting = d.setting(h.task, h.scope, w.handlerInputs().fromNotifierOf(h))
 	h.usage.id = handlerid.OfYAML(y, hide)
 	if d.readsAny(w.handlerInputs().assigned) {
-		h.usage.id = h.usage.id.With(d.acrossFacts(h, home))
+		h.usage.id = h.usage.id.With(d.acrossFacts(h, y))
 	}
 	return h.usage.id
 }
@@ -77,13 +78,13 @@ func (d *identifier) isAssignedLater(h *handler) bool {
 
 // acrossFacts returns the keys by which a run that has the values of set_fact and one that lacks them know each
 // other, since a retry may skip that task, or the notifier before it. Two runs with other values still differ.
-func (d *identifier) acrossFacts(h *handler, home string) handlerid.ID {
+func (d *identifier) acrossFacts(h *handler, seen handlerid.YAML) handlerid.ID {
 	blind := identifier{walker: d.walker, hide: d.hide, ignoresFacts: true}
-	y := blind.inPlay(h, home)
+	y := blind.inPlay(h, seen.Home)
 	y.Causes = blind.causes(h)
-	note := handlerid.OfYAML(y, d.hide).Note()
+	note := y.Summary(d.hide)
 	with, without := []string{stepid.Short("with facts", note)}, []string{stepid.Short("without facts", note)}
-	if note == h.usage.id.Note() {
+	if note == seen.Summary(d.hide) {
 		return handlerid.ID{Offered: without, Accepted: with}
 	}
 	return handlerid.ID{Offered: with, Accepted: without}
@@ -93,12 +94,16 @@ func (d *identifier) acrossFacts(h *handler, home string) handlerid.ID {
 func (d *identifier) inGoRole(h *handler, code *goStep, home string) handlerid.ID {
 	work := handlerid.Work{Home: home, Caller: code.Caller, Stage: code.of.work.Steps}
 	written := code.of.work.YAML(code.Step)
+	unseen := d.tasksWithRole(code, h.scope)
 	if written == nil {
+		work.Setting = d.setting(&project.Task{Module: goTask}, h.scope, unseen)
 		return handlerid.OfHandler(*code.Marker, work, d.hide)
 	}
 	t := *written.Tasks[0]
 	t.Code = code
-	return handlerid.OfEmbedded(*code.Marker, d.handler(&t, h.scope), work, d.hide)
+	y := d.handler(&t, h.scope)
+	y.Setting = d.setting(&t, h.scope, unseen)
+	return handlerid.OfEmbedded(*code.Marker, y, work, d.hide)
 }
 
 // Describe implements [handlerid.Describer]. A step in Go may notify the handler before the host has a walker.
@@ -108,19 +113,41 @@ func (s *Single) Describe(hide handlerid.Hide) handlerid.YAML {
 	d := identifier{walker: w, hide: hide}
 	h := handler{task: s.Task, scope: s.handlerScope(w)}
 	y := d.handler(h.task, h.scope)
+	y.Setting = d.setting(h.task, h.scope, w.handlerInputs().tasks)
+	d.read = nil
 	for _, other := range f.singles {
 		if slices.ContainsFunc(other.Task.Notify, h.isMeantBy) {
 			y.Causes = append(y.Causes, d.cause(other.Task, other.handlerScope(w).enter(&other.Task.Keywords)))
 		}
 	}
+	y.Inputs = d.inputs(f.singles)
 	return y
+}
+
+// inputs describes the tasks of a recipe that may set a variable of the templates so far.
+func (d *identifier) inputs(singles []*Single) (calls []handlerid.Call) {
+	other := identifier{walker: d.walker, hide: d.hide}
+	for _, s := range singles {
+		d.walker.forEachWithin(s.Task, s.handlerScope(d.walker), func(found foundTask) {
+			if d.mayReadFrom(found) {
+				calls = append(calls, other.handler(found.task, found.scope).Calls...)
+			}
+		})
+	}
+	return calls
 }
 
 // handlerInputs is what the tasks of a play mean for the IDs of its handlers.
 type handlerInputs struct {
+	tasks     []foundTask
 	notifiers []foundTask
 	setters   []setter
 	assigned  map[string]bool // by set_fact
+}
+
+// fromNotifierOf returns the tasks from the first that notifies a handler, or all if none is known to.
+func (in handlerInputs) fromNotifierOf(h *handler) []foundTask {
+	return in.tasks[max(0, slices.IndexFunc(in.tasks, h.isNotifiedBy)):]
 }
 
 // setter is a set_fact or an include_vars.
@@ -133,6 +160,7 @@ type setter struct {
 func (p *Play) findHandlerInputs() handlerInputs {
 	in := handlerInputs{assigned: map[string]bool{}}
 	p.forEachTask(p.run.quietLoader(nil), func(found foundTask) {
+		in.tasks = append(in.tasks, found)
 		if len(found.scope.keywords.Notify) > 0 {
 			in.notifiers = append(in.notifiers, found)
 		}
@@ -299,16 +327,20 @@ func (d *identifier) text(written string, sc *scope) string {
 	})
 }
 
-func (d *identifier) evaluate(template string, sc *scope) (text string, lasts bool) {
+func (d *identifier) view(sc *scope) *vars.View {
 	w := d.walker
 	all := w.layers(sc, nil)
 	// Without the driver and the hooks of the walk, it neither ends a chain nor adds to the inputs of a saved plan.
 	detached := *w
 	detached.driver = nil
-	view := w.run.vars.View(w.host, w.state, vars.Scope{
+	return w.run.vars.View(w.host, w.state, vars.Scope{
 		Defaults: all.Defaults, Play: all.Play, Params: all.Params, Locals: all.Locals, LocalMarks: all.LocalMarks,
 		Magic: magic{walker: &detached, scope: sc}, Ahead: true,
 	})
+}
+
+func (d *identifier) evaluate(template string, sc *scope) (text string, lasts bool) {
+	w, view := d.walker, d.view(sc)
 	n := value.Node{Place: sc.keywords.Place, Kind: value.Text, Text: template}
 	names := map[string]bool{}
 	view.Mention(names, n, false)

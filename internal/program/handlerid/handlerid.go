@@ -33,6 +33,9 @@ type Work struct {
 	Home   string         // names the stage or the play
 	Caller program.Caller // has declared the handler; may be unknown
 
+	Setting Setting         // of an action in Go
+	Titles  func() []string // see [program.Part.Titles]; may be nil
+
 	Stage []*program.Step // of the stage that first declares it
 	Later []*program.Step
 }
@@ -51,11 +54,15 @@ func OfHandler(m program.Marker, work Work, hide Hide) ID {
 	causes := causesOf(m, work)
 	titles := hide.keyOfSet(titlesOf(causes))
 	home := work.homeOf(causes, hide)
-	id := ID{Keys: []string{actionKey, stepid.Short(home, titles)}, Accepted: []string{titles}}
-	if call := callOf(m.Action); call != nil {
-		id.Keys = append(id.Keys, hide.keyOfCalls([]Call{call}))
+	digests := []string{actionKey}
+	call := callOf(m.Action)
+	if call != nil {
+		digests = append(digests, hide.keyOfCalls([]Call{call}))
 	}
-	return id
+	setting := work.Setting
+	setting.Unknown = setting.Unknown || !slices.Equal(hide.textsOf(action), action.Texts) || call.HasSecret(hide)
+	id := ID{Keys: []string{stepid.Short(home, titles)}, Accepted: []string{titles}}
+	return id.With(ID{Keys: setting.keys(call["become_user"], hide, digests...), Accepted: digests}).With(work.acrossFilters(hide, actionKey))
 }
 
 // OfUpdate is like [OfHandler] for a rolling update. Both its work and its gate may name a release, so an
@@ -93,6 +100,14 @@ func union(list, more []string) []string {
 		}
 	}
 	return list
+}
+
+// acrossFilters identifies a handler in an unchanged stage, since a retry with other tags has other causes.
+func (work Work) acrossFilters(hide Hide, digests ...string) ID {
+	if work.Titles == nil {
+		return ID{}
+	}
+	return ID{Keys: []string{stepid.Short(work.homeOf(nil, hide), hide.keyOfSet(work.Titles()), stepid.SumOfSet(digests))}}
 }
 
 // homeOf identifies a recipe by its stage, and by the functions that add the handler and its causes. Unlike

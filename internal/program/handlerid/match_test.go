@@ -85,6 +85,31 @@ func names(records []program.Record) (all []string) {
 	return all
 }
 
+func TestActionOwnsItsMarkerOfAnEarlierVersion(t *testing.T) {
+	const stored = "handler 1 7535861e 6776b00a 1d7ca66e"
+	calls := []handlerid.Call{{"module": "script", "cmd": "run.sh"}}
+	y := handlerid.YAML{Calls: calls, Written: calls, Home: "site.yml", Setting: handlerid.Setting{Unknown: true}}
+	if got := y.Summary(strings.Clone); got != stored {
+		t.Errorf("the summary is %q", got)
+	}
+	y.Home = "other.yml"
+	if !handlerid.OfYAML(y, strings.Clone).Owns(stored) {
+		t.Error("another play does not complete it")
+	}
+}
+
+func TestActionWithASecretIsTheSameAsNoOther(t *testing.T) {
+	for _, action := range []command.Action{
+		{Script: "migrate secret-one"},
+		{Script: "migrate", SecretEnvironment: map[string]sh.Secret{"URL": sh.NewSecret("db")}},
+	} {
+		note := idOfAction(action, "a").Note()
+		if idOfAction(action, "b").Owns(note) || !idOfAction(action, "a").Owns(note) {
+			t.Errorf("%s: its causes do not decide", action.Script)
+		}
+	}
+}
+
 func TestNoteDoesNotDependOnSecrets(t *testing.T) {
 	note := func(masked, short string) string {
 		login := command.Action{Script: sh.Cmd("login", masked), SecretEnvironment: map[string]sh.Secret{"PIN": sh.NewSecret(short)}}

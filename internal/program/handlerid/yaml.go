@@ -19,14 +19,30 @@ import (
 // Call has the "module" of a task, its arguments and some keywords. Nested keys are joined with dots.
 type Call map[string]string
 
+// HasSecret reports whether the digest of the call leaves something out.
+func (c Call) HasSecret(hide Hide) bool {
+	for name, text := range c {
+		if isSecretName(name) || hide.alters(name+"="+text) {
+			return true
+		}
+	}
+	return false
+}
+
+func isSecretName(name string) bool {
+	return slices.ContainsFunc(strings.Split(name, "."), secret.IsCoreName)
+}
+
 // YAML describes a handler in that language.
 type YAML struct {
 	Calls   []Call // its own and those that it includes, with the values of their templates
 	Written []Call // the same, as they are written
 	Partial bool   // some values are left out, so equal calls may do different things
+	Setting Setting
 
 	Home   string // as in [Work]
 	Causes []string
+	Inputs []Call // the tasks that give the causes their variables, if those have no values yet
 }
 
 // Describer is the source of a [program.Interpreted].
@@ -36,28 +52,42 @@ type Describer interface {
 
 // OfYAML is like [OfHandler] for a handler of a playbook.
 func OfYAML(y YAML, hide Hide) ID {
-	return ID{Keys: y.keys(hide), Offered: []string{y.writtenKey(hide)}}
+	action, home := y.keys(hide)
+	id := ID{Keys: []string{home}}
+	if len(y.Inputs) > 0 {
+		id = ID{Keys: []string{stepid.Short(home, stepid.SumOfSet(hide.keysOfCalls(y.Inputs)))}, Accepted: id.Keys}
+	}
+	y.Setting.Unknown = y.Setting.Unknown || slices.ContainsFunc(y.Calls, func(c Call) bool { return c.HasSecret(hide) })
+	return id.With(ID{Keys: y.Setting.keys("", hide, hide.keyOfCalls(y.Calls)), Accepted: []string{action}})
+}
+
+// Summary identifies the calls, the home and the causes together. Hosts store digests of it.
+func (y YAML) Summary(hide Hide) string {
+	action, home := y.keys(hide)
+	return ID{Keys: []string{action, home, y.writtenKey(hide)}}.Note()
 }
 
 // OfEmbedded is like [OfYAML] for one that Go code declares.
 func OfEmbedded(m program.Marker, y YAML, work Work, hide Hide) ID {
 	causes := causesOf(m, work)
 	titles := hide.keyOfSet(titlesOf(causes))
+	retry := work.acrossFilters(hide, append(hide.keysOfCalls(y.Inputs), hide.keyOfCalls(y.Calls), hide.keyOfSet(y.Causes))...)
 	y.Home = work.homeOf(causes, hide)
 	y.Causes = append(y.Causes, titles)
-	id := ID{Keys: y.keys(hide), Accepted: []string{titles}}
-	if y.Partial { // a conversion renames the causes, so only the text is left to go by
+	id := OfYAML(y, hide).With(ID{Keys: retry.Keys, Accepted: []string{titles}})
+	if y.Partial { // earlier versions have stored this key for a conversion
 		id.Accepted = append(id.Accepted, y.writtenKey(hide))
 	}
 	return id
 }
 
-func (y YAML) keys(hide Hide) []string {
+// keys returns the digest that earlier versions have stored for the action, and that of the home and the causes.
+func (y YAML) keys(hide Hide) (action, home string) {
 	action, causes := hide.keyOfCalls(y.Calls), hide.keyOfSet(y.Causes)
 	if y.Partial {
 		action = stepid.Short(action, causes)
 	}
-	return []string{action, stepid.Short(hide(y.Home), causes)}
+	return action, stepid.Short(hide(y.Home), causes)
 }
 
 func (y YAML) writtenKey(hide Hide) string {
@@ -103,8 +133,9 @@ func callOfCommand(e command.Exec) Call {
 	return call
 }
 
-func (hide Hide) keyOfCalls(calls []Call) string {
-	var keys []string
+func (hide Hide) keyOfCalls(calls []Call) string { return stepid.Short(hide.keysOfCalls(calls)...) }
+
+func (hide Hide) keysOfCalls(calls []Call) (keys []string) {
 	for _, call := range calls {
 		var pairs []string
 		for name, text := range call {
@@ -112,12 +143,12 @@ func (hide Hide) keyOfCalls(calls []Call) string {
 		}
 		keys = append(keys, hide.keyOfSet(slices.DeleteFunc(pairs, func(pair string) bool { return pair == "" })))
 	}
-	return stepid.Short(keys...)
+	return keys
 }
 
 // canonical returns one spelling for an entry of a [Call], or "" for a default or a secret.
 func canonical(name, text string) string {
-	if text == "" || slices.ContainsFunc(strings.Split(name, "."), secret.IsCoreName) {
+	if text == "" || isSecretName(name) {
 		return ""
 	}
 	switch name {
