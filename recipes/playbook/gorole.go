@@ -20,6 +20,7 @@ import (
 	ansible "github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/cachedfile"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/value/decode"
@@ -321,12 +322,17 @@ func (b *building) expand(branch *program.Branch, r program.Result, a interp.Arr
 	return e, err
 }
 
-func (b *building) holdsFile(s *program.Step) bool {
+func (b *building) holdsFile(s *program.Step, unchanged map[string]bool) bool {
 	b.role.running.Lock()
 	defer b.role.running.Unlock()
-	line := s.Caller.Short()
-	return slices.ContainsFunc(program.OutlineOf(b.play.Context()).AfterFuncs(0), func(fn *program.AfterFunc) bool {
-		return fn.Line == line && fn.HoldsFile.ShowsRead()
+	line, outline := s.Caller.Short(), program.OutlineOf(b.play.Context())
+	if s.Branch == nil {
+		return slices.ContainsFunc(outline.Steps(0), func(step stepid.Step) bool {
+			return step.Line == line && !step.Opaque && step.FileUse.InSource.ShowsRead()
+		})
+	}
+	return slices.ContainsFunc(outline.AfterFuncs(0), func(fn *program.AfterFunc) bool {
+		return fn.Line == line && fn.HoldsOtherFile(unchanged).ShowsRead()
 	})
 }
 

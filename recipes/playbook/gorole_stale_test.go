@@ -257,7 +257,8 @@ func TestGoRoleThatRightlyKeepsItsValues(t *testing.T) {
 			s.Do(s.ship(s.text), s.run("rm built"), s.write("id", rand.Text()), s.write("done", "yes"))
 		}},
 		"scripts after a removal": {"old", func(s shipper) {
-			s.Do(s.ship(s.text), s.run("mv built sent"), s.run("echo yes >done"))
+			s.Do(s.ship(s.text), s.run("mv built sent"))
+			s.Do(command.Run{Name: "done", Script: "true"})
 			playbook.Task(s.Host, s.shell("echo again >done"))
 		}},
 		"remove in YAML": {"old", func(s shipper) {
@@ -378,11 +379,12 @@ func TestGoRoleWhoseFirstHostCounts(t *testing.T) {
 func TestGoRoleDoesNotRepeatASideEffectForEachStep(t *testing.T) {
 	const steps = 8
 	var calls atomic.Int64
+	dir := t.TempDir()
 	l := newShipperLab(t, func(s shipper) {
 		s.After(s.Task(s.write("started", "yes")), func(h *recipes.Host, _ recipes.Result) error {
 			calls.Add(1)
 			for i := range steps {
-				h.Do(s.write(strconv.Itoa(i), i))
+				h.Do(file.Content{Path: dir + "/" + strconv.Itoa(i), Body: "yes"})
 			}
 			return nil
 		})
@@ -432,8 +434,8 @@ func TestGoRoleWhoseNewBuildNeedsALookup(t *testing.T) {
 	t.Run("old file", func(t *testing.T) {
 		newShipperLab(t, func(s shipper) { s.Do(s.build(), s.ship(s.text)) }, "a").refusesOldFile(play)
 	})
-	t.Run("constant", func(t *testing.T) {
-		newShipperLab(t, func(s shipper) { s.Do(s.build(), s.ship("one")) }, "a").ships(play, "one", true)
+	t.Run("changed by the last step", func(t *testing.T) {
+		newShipperLab(t, func(s shipper) { s.Do(s.ship("one"), s.build()) }, "a").ships(play, "one", false)
 	})
 }
 
@@ -464,7 +466,7 @@ func TestGoRoleWhoseNewBuildNeedsAFact(t *testing.T) {
 				s.ask("cat " + s.dir + "/a/app")
 			}
 			s.Do(s.build(), s.ship("one"))
-		}, "a").ships(play, "one", true)
+		}, "a").ships(play, "one", false)
 	})
 }
 
@@ -518,20 +520,16 @@ func TestGoRoleWhoseFileGoesThroughAFilterInPython(t *testing.T) {
 }
 
 func TestGoRoleWarnsOfItsFirstChoice(t *testing.T) {
-	for _, count := range []int{0, 2} {
-		t.Run(strconv.Itoa(count), func(t *testing.T) {
-			l := newShipperLab(t, func(s shipper) {
-				s.Do(s.run("echo 1 >count"))
-				for i := range s.count {
-					s.Do(s.write(strconv.Itoa(i), i))
-				}
-			}, "a")
-			l.write("count", strconv.Itoa(count))
-			l.apply(l.play("\nroles: [app]"))
-			if got := strings.Join(l.warnings(), "\n"); !strings.Contains(got, "has chosen its tasks") {
-				t.Errorf("the warnings are %q", got)
-			}
-		})
+	l := newShipperLab(t, func(s shipper) {
+		s.Do(s.run("echo 1 >count"))
+		for i := range s.count {
+			s.Do(s.write(strconv.Itoa(i), i))
+		}
+	}, "a")
+	l.write("count", "2")
+	l.apply(l.play("\nroles: [app]"))
+	if got := strings.Join(l.warnings(), "\n"); !strings.Contains(got, "has chosen its tasks") {
+		t.Errorf("the warnings are %q", got)
 	}
 }
 

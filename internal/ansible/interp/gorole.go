@@ -85,15 +85,14 @@ type GoWork struct {
 	Place  func(*program.Step) value.Place
 	Expand func(*program.Branch, program.Result, Arrival) (program.Expansion, error)
 
-	// HoldsFile reports whether the source shows that a branch among Steps uses a local file which the role has read.
-	HoldsFile func(*program.Step) bool
+	// HoldsFile reports whether the source shows that a branch or a typed task among Steps uses a local file which the role has read.
+	// For a branch, it ignores those of ReadPaths that are unchanged.
+	HoldsFile func(s *program.Step, unchanged map[string]bool) bool
 
 	// See [program.Outline].
 	Caches      func() []cachedfile.Cache
 	ReadPaths   func() []string
 	ListedAfter func(earlier, line string) bool
-
-	outdated map[string]string // see [vars.Frozen.Outdated]
 }
 
 // NotCompiledError says that a playbook uses a Go role that the program lacks.

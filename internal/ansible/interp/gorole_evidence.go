@@ -2,6 +2,7 @@ package interp
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
@@ -26,6 +27,14 @@ type writer struct {
 }
 
 func (w writer) namedFiles() []string { return cachedfile.Named(w.dir, w.names...) }
+
+// lastWriter returns the zero value if there is none.
+func (r *builtRole) lastWriter() writer {
+	if len(r.writers) == 0 {
+		return writer{}
+	}
+	return r.writers[len(r.writers)-1]
+}
 
 // noteWriter precedes such a step, or follows one that another host runs.
 func (r *builtRole) noteWriter(w *walker, t *project.Task, s *goStep, view *vars.View) {
@@ -133,44 +142,78 @@ func (r *builtRole) hasNamed(s *program.Step, path string) bool {
 	return slices.ContainsFunc(r.writers, func(w writer) bool { return w.Step == s && slices.ContainsFunc(w.namedFiles(), same) })
 }
 
-// outdatesDespiteEffects is like [builtSteps.outdates], for a branch with side effects. Each new build repeats
-// them, and may differ because of them, so it needs a sign that a file is the cause.
-func (b *builtSteps) outdatesDespiteEffects(w *walker, s *program.Step) bool {
-	lost := b.hasLostContent(w, b.stepList, s)
-	if b.holdsFile && w.run.cached.Affects(b.role.reads, b.textsOf(b.stepList, s)) || lost && (b.holdsFile || b.role.probeForReads()) {
-		b.compare(w)
-	}
-	now := b.counterparts(s)
-	if len(now.steps) == 0 { // the function adds it only once
-		return lost && b.holdsFile && len(b.role.counts) == 0
-	}
-	if !b.exceedCounts(b.values(now).Within(b.suspect)) {
+// holdsFile reports whether the source gives a branch a file that the role has read, and that may have changed.
+func (b *builtSteps) holdsFile() bool {
+	if b.branch == nil {
 		return false
 	}
-	renewed := lost && !b.sampled && !b.hasLostContent(w, now, now.steps[0])
-	if !renewed && !b.spareHas(s) || b.role.countsInBranch(w, s) {
+	unchanged := map[string]bool{}
+	for path, stamp := range b.role.reads {
+		unchanged[path] = stamp.Current()
+	}
+	return b.work.HoldsFile(b.branch.step.Step, unchanged) || b.branch.step.of.built.holdsFile()
+}
+
+// readsFile reports whether a branch may itself have read a file before a change.
+func (b *builtSteps) readsFile() bool {
+	return b.branch != nil && (b.branch.step.Branch.Source.MayRead && b.calledAt < b.role.changes || b.branch.step.of.built.readsFile())
+}
+
+// compareDespiteEffects precedes a step of a branch with side effects. Each new build repeats them, so it makes one
+// only if the branch may use a changed file.
+func (b *builtSteps) compareDespiteEffects(w *walker, s *goStep) {
+	role, before := b.role, b.suspect
+	scripted := s.Kind == program.Task && b.scripts != role.scripts
+	edited := role.changes-b.compared > role.creations-b.creations
+	if b.compared == role.changes || !scripted && !b.holdsFile() && !(edited && (b.readsFile() || role.probeForReads())) {
+		return
+	}
+	b.compare(w)
+	if scripted {
+		b.scripted = b.suspect
+		if len(b.suspect.FromLinesOf(b.values(b.only(isTypedTask)))) > 0 { // no other step would fail
+			b.confirm(w)
+		}
+	}
+	for _, last := range slices.Backward(role.writers) {
+		if last.goStep != s && last.of.built == b {
+			b.noteMissed(last.Step)
+			own := b.values(b.counterparts(last.Step)).Within(b.suspect).Without(before)
+			if len(own) > 0 && b.differsByFile(w, last.Step) { // see [builtSteps.noteRewrite]
+				maps.Copy(role.counts, own.NewWords(b.values(b.stepList)))
+				if isTypedTask(last.Step) && localuse.WritesWholeFiles(last.Task) {
+					b.accept(b.suspect.Without(before))
+				}
+			}
+			return
+		}
+	}
+}
+
+// differsByFile reports whether a step of such a branch differs in the latest build, and not because of its effects.
+func (b *builtSteps) differsByFile(w *walker, s *program.Step) bool {
+	now := b.values(b.counterparts(s))
+	if !b.exceedCounts(now.Within(b.suspect)) {
 		return false
 	}
-	return renewed || b.exceedCounts(b.staleAmong(w, b.values(now)))
-}
-
-// spareHas reports whether a build with the old files still has a step.
-func (b *builtSteps) spareHas(s *program.Step) bool {
-	spare, key := b.replaySpare(), b.timelessKey(b.stepList, s)
-	return len(spare.only(func(other *program.Step) bool { return b.timelessKey(spare, other) == key }).steps) > 0
-}
-
-// countsInBranch makes up for [builtSteps.noteRewrite] in the branches with side effects.
-func (r *builtRole) countsInBranch(w *walker, present *program.Step) bool {
-	for _, earlier := range r.writers {
-		b := earlier.of.built
-		if !b.hasEffects || earlier.Step == present {
-			continue
-		}
-		b.compare(w)
-		if len(b.values(b.counterparts(earlier.Step)).Within(b.suspect)) > 0 {
-			return true
-		}
+	if !b.sampled && b.hasLostContent(w, b.stepList, s) && !b.hasLostContent(w, b.latest, b.counterparts(s).steps[0]) {
+		return true // without a confirmation, which would repeat the effects
 	}
-	return false
+	spare := b.replaySpare()
+	return (spare.work == nil || b.isIn(spare, s) || b.readsFile()) && b.exceedCounts(b.staleAmong(w, now))
+}
+
+// hidesChange reports whether a step of such a branch may use a changed file, and differs even with the old one.
+func (b *builtSteps) hidesChange(s *program.Step) bool {
+	if b.compared == 0 || b.isIn(b.latest, s) {
+		return false
+	}
+	addedOnce := len(b.counterparts(s).steps) == 0
+	return (b.holdsFile() || addedOnce && b.readsFile()) && !b.isIn(b.replaySpare(), s)
+}
+
+// isIn reports whether another build has a step, apart from its times.
+func (b *builtSteps) isIn(l stepList, s *program.Step) bool {
+	key := b.timelessKey(b.stepList, s)
+	return len(l.only(func(other *program.Step) bool { return b.timelessKey(l, other) == key }).steps) > 0
 }

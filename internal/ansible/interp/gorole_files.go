@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/localos/filestamp"
 	"github.com/hrun-dev/hrun/internal/localos/readcount"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
@@ -28,15 +29,17 @@ type builtSteps struct {
 	sampled bool         // it may use a value of an earlier branch, which a new build cannot repeat
 
 	// If a new build would repeat a side effect of a branch, it is only made for a typed task that follows a script,
-	// or by [builtSteps.outdatesDespiteEffects].
+	// or by [builtSteps.compareDespiteEffects].
 	hasEffects bool
-	holdsFile  bool // see [GoWork.HoldsFile]; a nested branch has that of the outermost
-	scripts    int  // [builtRole.scripts] as of the last new build
+	calledAt   int // [builtRole.changes] as of the branch
+	creations  int // [builtRole.creations] as of the last new build
+	scripts    int // [builtRole.scripts] as of the last new build
 
-	compared int      // [builtRole.changes] as of the last new build
-	latest   stepList // from the last one that has succeeded
-	buildErr error    // of the last one
-	untested bool     // a step may have written a file since latest
+	compared int          // [builtRole.changes] as of the last new build
+	latest   stepList     // from the last one that has succeeded
+	buildErr error        // of the last one
+	untested bool         // a step may have written a file since latest
+	answers  vars.Renewal // of the last one
 
 	spare  stepList // see [builtSteps.replaySpare]
 	spared int      // [builtRole.changes] as of that
@@ -45,8 +48,6 @@ type builtSteps struct {
 	stale    stepid.Values // those that further builds have confirmed
 	scripted stepid.Values // those that were suspect after a step with [fileUse.anyFile]
 	accepted stepid.Values // new because the role has counted, or removed a file
-	unsure   stepid.Values // new after a script that has counted over a connection
-	excused  stepList      // latest, as of the last step whose new values were accepted or unsure
 
 	indirect map[variableUse]bool // see [builtSteps.noteIndirectUses]
 	clocked  map[string]bool      // the steps that have differed only by the clock, by [builtSteps.timelessKey]
@@ -66,27 +67,24 @@ type builtRole struct {
 
 	scope      *scope
 	arrival    Arrival // of the new builds
-	incomplete bool    // the last of them lacks a fact, or a lookup with effects
+	incomplete *GoWork // the last of them, if it lacks a fact or a lookup with effects
 	lacksFacts *GoWork // such a build, until [builtRole.gather]
 	follow     func()  // repeats the comparison after the last change
 
-	reads   []string // see [GoWork.ReadPaths]; only for a branch with side effects
+	reads   map[string]filestamp.Stamp // see [GoWork.ReadPaths]; only for a branch with side effects
 	writers []writer
 
 	conceal func(string)
 	missed  stepList // see gorole_missed.go
 
-	keepsAnswers bool // of commands, since it counts with one; see [vars.Frozen.Rewind]
+	kept map[string]bool // the commands that it counts with; see [vars.Renewal]
 
-	seen    int64           // the last result of [walker.countLocalChanges]
-	changes int             // how often local files may have changed
-	scripts int             // how often one of its own steps with [fileUse.anyFile] was the cause
-	written bool            // one of those may have written a file
-	awaited *goStep         // a delegated step that it has skipped, and another host may be running; may be nil
-	remote  bool            // the current task does not have a local connection
-	inDoubt bool            // such a task has counted
-	counted map[string]bool // the words that such a task has written for that
-	counts  map[string]bool // the words that a new build has because the role rewrites a file from its content
+	seen      int64           // the last result of [walker.countLocalChanges]
+	changes   int             // how often local files may have changed
+	scripts   int             // how often one of its own steps with [fileUse.anyFile] was the cause
+	creations int             // how often a typed one that has only made new files was
+	awaited   *goStep         // a delegated step that it has skipped, and another host may be running; may be nil
+	counts    map[string]bool // the words that a new build has because the role rewrites a file from its content
 }
 
 // takenBranch is a call of a function of Host.After.
@@ -99,8 +97,17 @@ type takenBranch struct {
 
 // expand calls the function as some build has it.
 func (t *takenBranch) expand(work *GoWork, branch *program.Branch, r program.Result) (program.Expansion, error) {
-	t.arrival.frozen.Rewind(!t.added.role.keepsAnswers)
-	return work.Expand(branch, r, t.arrival)
+	t.added.rewind(t.arrival)
+	e, err := work.Expand(branch, r, t.arrival)
+	if isUnknown(err) {
+		t.added.answers.Doubt = errIncomplete
+	}
+	return e, err
+}
+
+func (b *builtSteps) rewind(a Arrival) {
+	b.answers = vars.Renewal{Changes: b.role.changes, Kept: b.role.kept}
+	a.frozen.Rewind(&b.answers)
 }
 
 // firstArrival keeps what the role's variables are made of, if its steps will be applied.
@@ -127,19 +134,19 @@ func (c *call) watchRole(work *GoWork, first Arrival, seen int64) *builtSteps {
 		return nil
 	}
 	role := &builtRole{
-		at: time.Now(), seen: seen, counts: map[string]bool{}, counted: map[string]bool{}, conceal: c.run.conceal,
+		at: time.Now(), seen: seen, counts: map[string]bool{}, kept: map[string]bool{}, conceal: c.run.conceal,
 		scope: c.scope, arrival: c.repeatedArrival(first), follow: func() {},
 	}
 	role.again = func() (*GoWork, error) {
-		first.frozen.Rewind(!role.keepsAnswers)
+		role.own.rewind(first)
 		work, err := c.build(role.scope, role.arrival)
-		work.outdated = maps.Clone(first.frozen.Outdated())
-		role.incomplete = len(work.Needs) > 0 || isUnknown(err)
+		role.incomplete = nil
 		switch {
 		case len(work.Needs) > 0:
-			role.lacksFacts = work
+			role.incomplete, role.lacksFacts = work, work
 			return nil, nil
-		case role.incomplete:
+		case isUnknown(err):
+			role.incomplete = &GoWork{}
 			return nil, nil
 		case err != nil:
 			return nil, err
@@ -150,8 +157,10 @@ func (c *call) watchRole(work *GoWork, first Arrival, seen int64) *builtSteps {
 	role.own.watchCaches(c.walker)
 	role.keepSpare()
 	if role.spare != nil {
-		role.reads = work.ReadPaths()
-		c.run.cached.Add(role.reads)
+		role.reads = map[string]filestamp.Stamp{}
+		for _, path := range work.ReadPaths() {
+			role.reads[path] = filestamp.Take(path)
+		}
 	}
 	return role.own
 }
@@ -167,7 +176,7 @@ func (c *call) watchBranch(code *goStep, r program.Result, first Arrival, steps 
 	b.sampled = slices.ContainsFunc(role.taken, func(t *takenBranch) bool { return t.step.Branch.Source.Samples })
 	role.taken = append(role.taken, b.branch)
 	b.hasEffects = slices.ContainsFunc(role.taken, func(t *takenBranch) bool { return hasEffects(t.step.Branch) })
-	b.holdsFile = code.of.built.holdsFile || code.of.work.HoldsFile(code.Step)
+	b.calledAt = role.changes
 	b.watchCaches(c.walker)
 	return b
 }
@@ -221,8 +230,6 @@ func followLocalFiles(w *walker, t *project.Task, sc *scope, o *outcome) {
 	if use.writes && (role.awaited == steps[0] || sc.keywords.RunOnce != nil) {
 		role.noteWriter(w, t, steps[0], trialView(w, sc, nil))
 	}
-	remote := role.remote
-	role.remote = false // another host may run the next task for this one
 	moved := role.noteCount(w.countLocalChanges())
 	if changed && use.fetches {
 		role.changes++
@@ -234,17 +241,24 @@ func followLocalFiles(w *walker, t *project.Task, sc *scope, o *outcome) {
 	}
 	if changed && use.anyFile {
 		role.scripts++
-		role.written = role.written || use.writes
 	}
-	task := endedTask{use: use, changed: changed, skipped: o.skipped, remote: remote}
+	if last := role.lastWriter(); changed && last.goStep == steps[0] {
+		if len(role.madeFiles()) > 0 { // so any connection has led to this machine, and not to a container
+			w.run.vars.NoteLocalWriter()
+		}
+		if !use.anyFile && len(last.files) == 0 {
+			role.creations++
+		}
+	}
+	task := endedTask{use: use, changed: changed, skipped: o.skipped}
 	role.follow = func() { task.compare(w, steps) }
 	role.follow()
 }
 
 // endedTask is one after which the control node has changed.
 type endedTask struct {
-	use                      fileUse
-	changed, skipped, remote bool
+	use              fileUse
+	changed, skipped bool
 }
 
 // compare takes the steps around the task.
@@ -272,13 +286,7 @@ func (t endedTask) compare(w *walker, steps []*goStep) {
 			continue
 		}
 		counts := b.noteRewrite(w, s.Step, before)
-		if counts && t.remote {
-			b.unsure = b.unsure.With(b.suspect.Without(before))
-			b.excused = b.latest
-			role.inDoubt = true
-			maps.Copy(role.counted, b.values(stepList{b.work, []*program.Step{s.Step}}).NewWords(b.values(b.counterparts(s.Step))))
-		}
-		if !use.anyFile && (counts || changed && !use.writes) {
+		if (!use.anyFile || use.oneFile) && (counts || changed && !use.writes) {
 			b.accept(b.suspect.Without(before))
 		}
 	}
@@ -307,15 +315,18 @@ func (b *builtSteps) noteRewrite(w *walker, s *program.Step, before stepid.Value
 	}
 	b.confirm(w)
 	own = own.Within(b.stale)
-	if len(own) > 0 && !b.role.keepsAnswers {
-		b.role.keepsAnswers = true
+	for _, call := range slices.Concat(b.role.own.answers.Renewed, b.answers.Renewed) {
+		if len(own) == 0 || b.role.kept[call] {
+			continue
+		}
+		b.role.kept[call] = true
 		fromFiles, _, _ := b.difference()
-		if len(own.Within(fromFiles)) == 0 { // it counts with the answer of a command, which therefore stands
+		if len(own.Within(fromFiles)) == 0 { // it counts with this answer, which therefore stands
 			b.role.changes++
 			b.compare(w)
 			return b.noteRewrite(w, s, before)
 		}
-		b.role.keepsAnswers = false
+		delete(b.role.kept, call)
 	}
 	maps.Copy(b.role.counts, own.NewWords(b.values(b.stepList)))
 	return len(own) > 0
@@ -323,11 +334,12 @@ func (b *builtSteps) noteRewrite(w *walker, s *program.Step, before stepid.Value
 
 func (b *builtSteps) accept(v stepid.Values) {
 	b.accepted = b.accepted.With(v)
-	b.excused = b.latest
 	b.suspect, b.stale = b.suspect.Without(v), b.stale.Without(v)
 }
 
 var errStaleFile = errors.New("the task is out of date: a local file has changed since the role read it; make the file before the role, or read it in Host.After")
+
+var errIncomplete = errors.New("after a local change, the role needs a fact that fails or a lookup with effects; make the file before the role")
 
 // checkLocalFiles returns an error if the call belongs to a step that is out of date, or cannot be tested.
 func checkLocalFiles(c *call) error {
@@ -350,22 +362,21 @@ func checkLocalFiles(c *call) error {
 	if use.writes && (mayBeHere || use.fetches) {
 		b.role.noteWriter(c.walker, c.task, code, trialView(c.walker, c.scope, c.locals))
 	}
-	b.role.remote = !local && !use.fetches && c.run.actions[c.task.Module].run == nil
+	if use.writes && (local || use.fetches) {
+		defer c.run.vars.NoteLocalWriter() // before the change, which another host may see first
+	}
 	if local || b.role.changes > 0 {
 		usesMore := b.noteIndirectUses(c, code.Step)
 		if usesMore {
 			b.widen()
 		}
 	}
-	switch {
-	case !b.hasEffects:
+	b.role.own.compare(c.walker)
+	b.role.gather(c)
+	if b.hasEffects {
+		b.compareDespiteEffects(c.walker, code)
+	} else {
 		b.compare(c.walker)
-	case code.Kind == program.Task && b.scripts != b.role.scripts:
-		b.compare(c.walker)
-		b.scripted = b.suspect
-		if len(b.suspect.FromLinesOf(b.values(b.only(isTypedTask)))) > 0 { // no other step would fail
-			b.confirm(c.walker)
-		}
 	}
 	if awaited := b.role.awaited; awaited != nil { // another host may have counted for all
 		awaited.of.built.noteRewrite(c.walker, awaited.Step, nil)
@@ -374,8 +385,12 @@ func checkLocalFiles(c *call) error {
 	if b.outdates(c.walker, code) {
 		return b.refuse(c.walker, code, local)
 	}
-	if b.hasEffects && b.role.changes > 0 && use.writes {
-		b.warnUnlessCurrent(c.walker, code)
+	switch doubt := doubtOf(steps); {
+	case doubt == nil:
+	case code.restores:
+		warnOfOldFile(c.walker, code)
+	default:
+		return fmt.Errorf("the task may be out of date: %v", doubt)
 	}
 	err := b.checkCaches(c.walker, code)
 	if err != nil {
@@ -392,7 +407,7 @@ func checkUntested(c *call, steps []*goStep, use fileUse, local bool) error {
 		if !around.hasEffects && (use.anyFile || !use.writes) { // there may be no new build after this step
 			around.confirm(c.walker)
 		}
-		if around.untested && use.sends && !staysHere && !steps[0].restores {
+		if around.untested && !steps[0].restores && (use.sends && !staysHere || around.work.HoldsFile(s.Step, nil)) {
 			return fmt.Errorf("the task may be out of date: the role may have changed a local file, and cannot read its files again: %v; "+
 				"clean up in its last step, or after the role", around.buildErr)
 		}
@@ -411,14 +426,28 @@ func limitChain(c *call, steps []*goStep) {
 	}
 }
 
-// warnUnlessCurrent is for a step of a branch with side effects. It makes no new build, which would repeat them.
-func (b *builtSteps) warnUnlessCurrent(w *walker, s *goStep) {
-	now := b.counterparts(s.Step)
-	current := b.scripts == b.role.scripts && len(now.steps) > 0 && len(b.values(now).Within(b.suspect)) == 0
-	if current || !b.role.written && !b.holdsFile {
-		return
+// doubtOf returns the reason why no new build can show whether a step is current, or nil.
+// It takes the result of [watchedSteps].
+func doubtOf(steps []*goStep) error {
+	s, b := steps[0].Step, steps[0].of.built
+	if b.role.changes == 0 {
+		return nil
 	}
-	w.notice(warning.LocalFile.Labelf("%s: this function of After, or an earlier one, may have side effects, so hrun cannot test whether it uses an old local file", b.branch.step.Caller.Short()))
+	if work := b.role.incomplete; work != nil && (b.branch != nil || !b.isIn(stepListOf(work), s)) {
+		return errIncomplete
+	}
+	for _, other := range b.role.all() {
+		encloses := slices.ContainsFunc(steps, func(around *goStep) bool { return around.of.built == other })
+		setsVariables := b.branch != nil && other.branch != nil && !other.branch.step.Branch.Source.Pure
+		if other.answers.Doubt != nil && (encloses || setsVariables) {
+			return other.answers.Doubt
+		}
+	}
+	if b.hasEffects && b.hidesChange(s) {
+		return fmt.Errorf("the function of After at %s uses a local file that may have changed, and adds other steps in each call; "+
+			"make the file before the role, or remove the side effects of the role's functions", b.branch.step.Caller.Short())
+	}
+	return nil
 }
 
 // refuse returns the error of a step that is out of date, or nil if it may restore a local file after a block.
@@ -450,40 +479,21 @@ func warnOfOldFile(w *walker, s *goStep) {
 // differs. Otherwise the step itself must differ, and by more than what the role counts. If the old content may be
 // right, it only warns.
 func (b *builtSteps) outdates(w *walker, s *goStep) bool {
-	needsNew := b.role.changes > 0 && !s.restores
-	switch {
-	case needsNew && b.role.incomplete && b.hasLostContent(w, b.stepList, s.Step),
-		needsNew && b.hasEffects && b.outdatesDespiteEffects(w, s.Step):
-		return true
-	case len(b.suspect) == 0:
+	if len(b.suspect) == 0 {
 		return false
 	}
 	own := b.values(stepList{b.work, []*program.Step{s.Step}})
 	if s.Kind == program.Task && len(b.staleAmong(w, b.scripted.FromLinesOf(own))) > 0 {
 		return true
 	}
-	if b.hasEffects { // a confirmation would repeat them
-		return false
+	if b.hasEffects {
+		return !s.restores && b.differsByFile(w, s.Step)
 	}
-	stale := b.staleAmong(w, b.values(b.counterparts(s.Step)))
-	certain := stale
-	if s.Kind != program.Task && b.role.inDoubt && !b.holdsOtherFile(w, s.Step, stale) {
-		certain = stale.Without(b.unsure)
-	}
-	if !s.restores && b.exceedCounts(certain) {
-		return true
-	}
-	if b.exceedCounts(stale) {
+	stale := b.exceedCounts(b.staleAmong(w, b.values(b.counterparts(s.Step))))
+	if stale && s.restores {
 		warnOfOldFile(w, s)
 	}
-	return false
-}
-
-// holdsOtherFile reports whether a step has the old content of another file than the role's counter.
-func (b *builtSteps) holdsOtherFile(w *walker, s *program.Step, stale stepid.Values) bool {
-	words := stale.NewWords(b.values(stepList{b.work, []*program.Step{s}}))
-	maps.DeleteFunc(words, func(word string, _ bool) bool { return b.role.counts[word] || b.role.counted[word] })
-	return len(words) > 0 && b.hasLostContent(w, b.stepList, s)
+	return stale && !s.restores
 }
 
 // exceedCounts reports whether some new values differ by more than what the role counts.
@@ -511,10 +521,14 @@ func (b *builtSteps) staleAmong(w *walker, v stepid.Values) stepid.Values {
 // checkBranch returns an error if a branch that has just been taken would have other typed tasks in a
 // new build of its role. B may be nil.
 func (b *builtSteps) checkBranch(c *call) error {
-	if b == nil || b.role.scripts == 0 {
+	if b == nil || b.role.changes == 0 || b.role.scripts == 0 && b.hasEffects && !b.holdsFile() {
 		return nil
 	}
 	b.compare(c.walker)
+	b.noteMissed(nil)
+	if b.role.scripts == 0 {
+		return nil
+	}
 	typed := b.latest.only(isTypedTask)
 	if len(b.staleAmong(c.walker, b.values(typed))) > 0 {
 		return errStaleFile

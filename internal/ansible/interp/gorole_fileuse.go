@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/effect/footprint"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/localuse"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -20,7 +21,10 @@ type fileUse struct {
 	writes, sends bool // see package localuse
 	anyFile       bool // it is delegated, in YAML or a script, as a step that builds something is
 	fetches       bool // it copies files from a host
+	oneFile       bool // it is a script that only prints to a file
 }
+
+var printsToFile = lazyregexp.New(`^(echo|expr|printf) [^;&|<>$\x60\n]*> *[^;&|<>$\x60\n]+\n?$`)
 
 func fileUseOf(w *walker, t *project.Task, sc *scope) fileUse {
 	s := sc.steps[len(sc.steps)-1]
@@ -34,6 +38,7 @@ func fileUseOf(w *walker, t *project.Task, sc *scope) fileUse {
 	case m.Command:
 		script := writtenArgument(t, project.FreeForm) + writtenArgument(t, "cmd")
 		use.writes = script == "" || footprint.MayWrite(script)
+		use.oneFile = t.Loop == nil && printsToFile().MatchString(script)
 	case t.Module != "file" && !m.Reports && w.run.actions[t.Module].run == nil:
 		use.writes = true
 		use.sends = writtenArgument(t, "content") != "" // a module reads its src late

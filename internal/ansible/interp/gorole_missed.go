@@ -5,36 +5,45 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/localos/localfile"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/cachedfile"
 	"github.com/hrun-dev/hrun/internal/program/localuse"
+	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // A Go role may make some files and then loop over them. If there were none before, it has no step that could be
 // out of date, so the role fails at its end.
 
 // noteMissed follows the comparison after a step that has changed the control node.
+// Changer is nil if that precedes the branch.
 func (b *builtSteps) noteMissed(changer *program.Step) {
-	if b.branch != nil || b.latest.size() <= b.size() {
+	if len(b.suspect) == 0 {
 		return
 	}
-	known := map[string]bool{}
+	var known []value.Place
 	for s := range program.Walk(b.steps...) {
-		known[b.sourceLine(s)] = true
+		known = append(known, b.placeOf(s))
 	}
-	steps := withoutRescues(b.latest.work.Steps)
-	at := slices.IndexFunc(steps, func(s *program.Step) bool { return b.latest.sourceLine(s) == b.sourceLine(changer) })
+	steps := withoutRescues(b.latest.steps)
+	at := slices.IndexFunc(steps, func(s *program.Step) bool { return changer != nil && b.latest.placeOf(s) == b.placeOf(changer) })
+	later := steps[at+1:]
 	made := b.role.madeFiles()
 	missed := slices.DeleteFunc(slices.Clone(steps), func(s *program.Step) bool {
-		line := b.latest.sourceLine(s)
-		if known[line] || !b.latest.alwaysSendsFile(s) {
+		place, follows := b.latest.placeOf(s), slices.Contains(later, s)
+		switch {
+		case s.Kind != program.Task && s.Kind != program.Stream || slices.Contains(known, place):
+			return true
+		case follows && inEmptyLoop(place, known):
+			return false
+		case b.branch != nil || b.latest.size() <= b.size() || !b.latest.alwaysSendsFile(s):
 			return true
 		}
-		follows := at >= 0 && slices.Index(steps, s) > at
-		sendsMade := follows && b.sendsAny(s, made)
-		return !sendsMade && !b.work.ListedAfter(b.sourceLine(changer), line)
+		sendsMade := at >= 0 && follows && b.sendsAny(s, made)
+		return !sendsMade && !b.work.ListedAfter(b.sourceLine(changer), b.latest.sourceLine(s))
 	})
 	if len(missed) > 0 {
 		b.role.missed = stepList{b.latest.work, missed}
@@ -43,10 +52,7 @@ func (b *builtSteps) noteMissed(changer *program.Step) {
 
 // madeFiles returns the files that the last writer names, and that have been written since the role was built.
 func (r *builtRole) madeFiles() []string {
-	if len(r.writers) == 0 {
-		return nil
-	}
-	last := r.writers[len(r.writers)-1]
+	last := r.lastWriter()
 	return slices.DeleteFunc(last.namedFiles(), func(path string) bool {
 		return slices.Contains(last.files, path) && !localfile.WrittenSince(path, r.at)
 	})
@@ -60,7 +66,7 @@ func (b *builtSteps) sendsAny(s *program.Step, files []string) bool {
 			return true
 		}
 		// A step with the text of a new file may be its backup, which the first run rightly lacks.
-		existed := slices.Contains(b.role.writers[len(b.role.writers)-1].files, path)
+		existed := slices.Contains(b.role.lastWriter().files, path)
 		return existed && cachedfile.Shows(texts, path)
 	}
 	return localuse.WrittenSince(s.Task, b.role.at) || slices.ContainsFunc(files, shown)
@@ -96,6 +102,13 @@ func (l stepList) writtenTask(s *program.Step) *project.Task {
 	return y.Tasks[0]
 }
 
+func (l stepList) placeOf(s *program.Step) value.Place {
+	if t := l.writtenTask(s); t != nil {
+		return value.Place{File: paths.Abs(t.Place.File), Line: t.Place.Line}
+	}
+	return l.work.Place(s)
+}
+
 // sourceLine is like [lineOfStep], but also for a step in YAML, whose caller is in package playbook.
 func (l stepList) sourceLine(s *program.Step) string {
 	t := l.writtenTask(s)
@@ -113,13 +126,25 @@ func (b *builtSteps) failIfMissed(w *walker, c *call) error {
 	}
 	missed := b.role.missed
 	i := slices.IndexFunc(missed.steps, func(s *program.Step) bool {
+		if t := missed.writtenTask(s); t != nil {
+			k := keyword.Evaluator{View: trialView(w, c.scope, nil)}
+			holds, _ := k.Conditions(t.When)
+			if !holds && k.Err == nil {
+				return false
+			}
+		}
 		return w.selectsAny(w.translator(missed.work, c.scope).tasks([]*program.Step{s}, nil), c.scope)
 	})
-	if i < 0 {
+	var err error
+	switch {
+	case i >= 0:
+		err = fmt.Errorf("the step at %s has not run, since the role has listed its local files before it made them; "+
+			"make them before the role, or list them in Host.After", missed.sourceLine(missed.steps[i]))
+	case b.answers.WasEmpty:
+		err = fmt.Errorf("the role may have left out steps because of an empty answer: %v", b.answers.Doubt)
+	default:
 		return nil
 	}
-	err := fmt.Errorf("the step at %s has not run, since the role has listed its local files before it made them; "+
-		"make them before the role, or list them in Host.After", missed.sourceLine(missed.steps[i]))
 	o := w.performAndCompare(c.task, c.outer, c.scope, err)
 	return w.conclude(c.task, c.scope, o)
 }

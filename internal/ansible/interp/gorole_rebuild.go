@@ -175,7 +175,7 @@ func (b *builtSteps) compare(w *walker) {
 	if b.compared == b.role.changes {
 		return
 	}
-	b.compared, b.scripts = b.role.changes, b.role.scripts
+	b.compared, b.scripts, b.creations = b.role.changes, b.role.scripts, b.role.creations
 	suspect, list, err := b.difference()
 	b.buildErr = err
 	if err != nil {
@@ -187,18 +187,9 @@ func (b *builtSteps) compare(w *walker) {
 	}
 	b.latest, b.suspect, b.stale = list, suspect, b.stale.Within(suspect)
 	b.untested = false
-	switch {
-	case b.branch != nil || len(b.steps) == 0:
-	case b.role.lacksFacts != nil: // see [builtRole.gather]
-	case list.work == nil:
-		b.warnOfNoBuild(w)
-	case list.size() != b.size():
+	if b.branch == nil && len(b.steps) > 0 && list.work != nil && list.size() != b.size() {
 		w.notice(warning.LocalFile.Labelf("%s: the role has chosen its tasks by a local file that has changed since; that choice stands for this run", b.sourceLine(b.steps[0])))
 	}
-}
-
-func (b *builtSteps) warnOfNoBuild(w *walker) {
-	w.notice(warning.LocalFile.Labelf("%s: the role keeps its local files as it has read them, since another build needs a new fact or lookup", b.sourceLine(b.steps[0])))
 }
 
 // widen repeats the last comparison, now that more variables count.
@@ -206,9 +197,7 @@ func (b *builtSteps) widen() {
 	if b.latest.work == nil {
 		return
 	}
-	added := b.newIn(b.latest).Without(b.suspect)
-	b.suspect = b.suspect.With(added)
-	b.unsure = b.unsure.With(added.Within(b.values(b.excused)))
+	b.suspect = b.suspect.With(b.newIn(b.latest))
 }
 
 // confirm keeps the suspect values that last. That takes a second if a new one does.
@@ -259,21 +248,18 @@ func (r *builtRole) keepSpare() {
 		return s.Branch != nil && (s.Branch.Source.Samples || hasEffects(s.Branch))
 	}
 	if len(r.own.only(varies).steps) > 0 {
-		r.keepsAnswers = true
-		r.spare, _ = r.again() // see fromSamples for a role without one
-		r.keepsAnswers, r.lacksFacts = false, nil
+		r.spare, _ = r.again() // without one, each difference counts
+		r.lacksFacts = nil
 	}
 }
 
 // replaySpare returns the steps as the spare build has them, or the zero value.
 func (b *builtSteps) replaySpare() stepList {
-	if b.spared == b.role.changes {
+	if b.spared == b.role.changes || b.role.spare == nil {
 		return b.spare
 	}
-	b.spared, b.spare = b.role.changes, stepList{}
-	if b.role.spare != nil {
-		b.spare, _ = b.replay(b.role.spare, nil) // it has no steps after an error
-	}
+	b.spared = b.role.changes
+	b.spare, _ = b.replay(b.role.spare, nil) // it has no steps after an error
 	if slices.ContainsFunc(b.role.taken, func(t *takenBranch) bool { return t.step.Branch.Source.AddsUp }) {
 		b.role.spare = nil // further calls would add to the same variables
 	}
@@ -288,12 +274,12 @@ func (r *builtRole) gather(c *call) {
 		facts, err := own.gatherFor(r.lacksFacts, r.arrival.Facts)
 		r.lacksFacts = nil
 		if err != nil { // it may be about what the later steps install
-			r.own.warnOfNoBuild(c.walker)
 			return
 		}
 		r.arrival.Facts = facts
 		r.changes++
 		r.follow()
+		r.own.compare(c.walker)
 	}
 }
 
@@ -302,11 +288,7 @@ func (b *builtSteps) fromSamples(v stepid.Values) stepid.Values {
 	if !b.sampled {
 		return nil
 	}
-	list := b.replaySpare()
-	if list.work == nil {
-		return v
-	}
-	return v.Within(b.values(list))
+	return v.Within(b.values(b.replaySpare()))
 }
 
 func (b *builtSteps) values(l stepList) stepid.Values {

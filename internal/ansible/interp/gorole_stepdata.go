@@ -10,7 +10,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/program/cachedfile"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
 
@@ -19,19 +18,8 @@ import (
 // variableUse says that the steps in YAML with some text read a variable.
 type variableUse struct{ text, name string }
 
-// dataOf returns what the Go code has put into a step of some build, or nil. The outdated answer of a lookup
-// makes a step differ, as the new answer would.
+// dataOf returns what the Go code has put into a step of some build, or nil.
 func (b *builtSteps) dataOf(work *GoWork, s *program.Step) any {
-	data := b.ownDataOf(work, s)
-	for _, answer := range slices.Sorted(maps.Keys(work.outdated)) {
-		if data != nil && cachedfile.Quotes(stepid.Of(data).Texts, answer) {
-			data = []any{data, work.outdated[answer]}
-		}
-	}
-	return data
-}
-
-func (b *builtSteps) ownDataOf(work *GoWork, s *program.Step) any {
 	switch {
 	case s.Kind == program.Task:
 		return s.Task

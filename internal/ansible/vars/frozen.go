@@ -21,8 +21,7 @@ type Frozen struct {
 	answers  map[string][]*frozenAnswer // in the order of their calls
 	repeated map[string]int             // how many of them, since Rewind
 
-	renews   bool // see Rewind
-	outdated firsts[string]
+	renewal *Renewal
 }
 
 type (
@@ -43,7 +42,8 @@ type (
 		err     error
 		reads   []pluginRead         // of a filter or a test
 		stamps  map[string]fileState // of the files that a command names
-		call    string               // of a lookup
+		writers int64                // see [Run.NoteLocalWriter]
+		changes int                  // for a renewed one, see [Renewal]
 		renewed *frozenAnswer        // after those files have changed; may be nil
 	}
 )
@@ -70,15 +70,20 @@ func (f *Frozen) Reset() {
 }
 
 // Rewind must precede each repetition of the evaluations, since equal calls may have had different answers.
-// With renew, a command that only reads gives its new answer once its files have changed.
-func (f *Frozen) Rewind(renew bool) {
+func (f *Frozen) Rewind(r *Renewal) {
 	clear(f.repeated)
-	f.renews, f.outdated = renew, nil
+	f.renewal = r
 }
 
-// Outdated returns the answers since Rewind that stand in for new ones, which hrun cannot get. Each has a text
-// that stays the same as long as the cause does.
-func (f *Frozen) Outdated() map[string]string { return f.outdated }
+// Renewal follows the answers of commands through one repetition.
+type Renewal struct {
+	Changes int             // how often local files may have changed; at 0, all answers stand
+	Kept    map[string]bool // the calls whose first answers stand anyway
+
+	Renewed  []string // the calls that have got new answers
+	Doubt    error    // an answer may be out of date, and hrun cannot get a new one
+	WasEmpty bool     // such an answer is empty
+}
 
 func (f *Frozen) keepAnswer(call string, a *frozenAnswer) {
 	if f.answers == nil {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -15,9 +16,10 @@ import (
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/localos/filestamp"
 	"github.com/hrun-dev/hrun/internal/program/cachedfile"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
-// commandInputs is what the commands of a pipe or lines lookup read. The zero value is for any other lookup.
+// commandInputs is what the commands of a pipe or lines lookup read, or the files that a bridged lookup names.
 type commandInputs struct {
 	files      []string // that they or their scripts name, and that exist
 	hidden     bool     // they may read more
@@ -25,24 +27,52 @@ type commandInputs struct {
 }
 
 func inputsOf(v *View, q request) (in commandInputs) {
-	if q.bridged || v.run.Confined() || !strings.HasSuffix(q.plugin, "pipe") && !strings.HasSuffix(q.plugin, "lines") {
+	if v.run.Confined() || !q.bridged && !strings.HasSuffix(q.plugin, "pipe") && !strings.HasSuffix(q.plugin, "lines") {
 		return in
 	}
-	in.repeatable = true
+	in.repeatable = !q.bridged
 	for _, term := range q.terms {
 		command, _ := jinja.String(term) // the lookup reports that
-		in.add((&surroundings{View: v}).Dir(), command)
+		dir := (&surroundings{View: v}).Dir()
+		if q.bridged {
+			in.files = append(in.files, cachedfile.Named(dir, command)...)
+		} else {
+			in.add(dir, command)
+		}
 	}
 	return in
 }
 
+var (
+	startsScript = lazyregexp.New(`^((?:ba)?sh )?([\w./-]+)$`)
+	shellHeader  = lazyregexp.New(`^#!(/usr)?/bin/(env )?(ba)?sh\n`)
+)
+
+// scriptOf returns the text of the shell script that a command starts without arguments, or "".
+func scriptOf(dir, command string) string {
+	match := startsScript().FindStringSubmatch(command)
+	if match == nil {
+		return ""
+	}
+	path := match[2]
+	if !filepath.IsAbs(path) {
+		path = filepath.Join(dir, path)
+	}
+	content := cachedfile.ContentOf(path)
+	if content.Known() && (match[1] != "" || strings.Contains(command, "/") && shellHeader().MatchString(content.Text())) {
+		return content.Text()
+	}
+	return ""
+}
+
 func (in *commandInputs) add(dir, command string) {
+	paths := cachedfile.Named(dir, command)
+	if script := scriptOf(dir, command); script != "" {
+		command = script
+	}
 	in.repeatable = in.repeatable && footprint.Repeatable(command)
 	work := controlnode.NewWork(dir).Script(command)
-	paths := slices.Concat(work.Reads, work.Mentions, work.Writes, work.Edits)
-	if !in.repeatable && !ignoresFiles(command) {
-		paths = append(paths, cachedfile.Named(dir, command)...)
-	}
+	paths = slices.Concat(paths, work.Reads, work.Mentions, work.Writes, work.Edits)
 	for _, r := range footprint.In(dir, command).Reads {
 		unlisted := r.Kind == effect.Anything || modeOf(r.Name).IsDir()
 		in.hidden = in.hidden || unlisted && !ignoresFiles(command)
@@ -57,11 +87,17 @@ func (in *commandInputs) add(dir, command string) {
 	}
 }
 
-// ignoresFiles reports whether a command starts from the clock, a random value or a name of the system.
+var asksElsewhere = lazyregexp.New(`^\s*((curl|dig|hostname|mktemp|nproc|pwd|whoami|op read|(go)?pass show|vault (kv get|read))|head [^;&]*/dev/urandom)( [^;&(\x60\n]*)?$`)
+
+// ignoresFiles reports whether a command starts from the clock, a random value, a name of the system, the network
+// or a store of secrets. The files that it names still count.
 func ignoresFiles(command string) bool {
 	start, _, _ := strings.Cut(command, "|")
-	return lookup.Varies("pipe", []any{start}) || slices.Contains([]string{"hostname", "pwd", "whoami"}, strings.TrimSpace(start))
+	return lookup.Varies("pipe", []any{start}) || asksElsewhere().MatchString(start)
 }
+
+// NoteLocalWriter says that a step of a Go role may write any file on the control node.
+func (r *Run) NoteLocalWriter() { r.writers.Add(1) }
 
 // modeOf returns [fs.ModeIrregular] for a path that is missing or the kernel's.
 func modeOf(path string) fs.FileMode {
@@ -106,7 +142,7 @@ func runAndFreeze(v *View, q request, key string, run func() ([]any, error)) ([]
 	in := inputsOf(v, q)
 	stamps := in.stamps()
 	found, err := run()
-	a := &frozenAnswer{value: found, err: err, stamps: stamps, call: key}
+	a := &frozenAnswer{value: found, err: err, stamps: stamps, writers: v.run.writers.Load()}
 	if !in.repeatable {
 		after := inputsOf(v, q)
 		for _, path := range slices.Concat(in.files, after.files) {
@@ -130,7 +166,11 @@ func frozenLookup(v *View, q request, key string) ([]any, error) {
 	f := v.root.scope.Frozen
 	a, atPlace := f.nextAnswer(key), f.nextAnswer(q.place())
 	if a == nil {
-		return newLookup(v, q, key, atPlace)
+		return newLookup(v, q, atPlace)
+	}
+	r := f.renewal
+	if r == nil || r.Changes == 0 {
+		return a.value.([]any), a.err
 	}
 	in := inputsOf(v, q)
 	changed := in.changedSince(a.stamps)
@@ -138,40 +178,35 @@ func frozenLookup(v *View, q request, key string) ([]any, error) {
 		byLookup, _ := v.run.written.get(path) // it may be a temporary file of each host
 		return byLookup
 	})
-	if f.renews && len(bySteps) > 0 && in.repeatable && (a.renewed == nil || len(in.changedSince(a.renewed.stamps)) > 0) {
-		a.renewed = &frozenAnswer{stamps: in.stamps()}
-		a.renewed.value, a.renewed.err = lookup.Run(&surroundings{View: v}, q.plugin, q.terms, q.options)
-	}
-	if f.renews && a.renewed != nil && a.renewed.err == nil {
-		return a.renewed.value.([]any), nil
-	}
-	if len(changed) > 0 || in.hidden && f.renews {
+	switch {
+	case r.Kept[key], len(changed) > 0 && len(bySteps) == 0 && !in.hidden:
 		warnOfFirstAnswer(v, q)
-	}
-	if !f.renews || len(bySteps) == 0 {
-		return a.value.([]any), a.err
-	}
-	if in.repeatable {
-		f.outdate(a, "it fails with the new file")
-	}
-	return f.inferAnswer(a, bySteps), a.err
-}
-
-// inferAnswer stands in for a command whose files have changed. An answer that shows nothing of their old content,
-// such as a token, is still good.
-func (f *Frozen) inferAnswer(a *frozenAnswer, changed []string) []any {
-	texts := a.texts()
-	for _, path := range changed {
-		old, now := a.stamps[path].content, cachedfile.ContentOf(path)
-		switch {
-		case !old.Known() || !now.Known():
-		case old.Text() != "" && slices.Equal(texts, []string{old.Text()}): // a new build then shows whether the role counts
-			return []any{now.Text()}
-		case old.LeavesTrace(now, texts):
-			f.outdate(a, "its file has changed")
+	case in.repeatable && (len(bySteps) > 0 || in.hidden):
+		if a.renewed == nil || len(in.changedSince(a.renewed.stamps)) > 0 || in.hidden && a.renewed.changes != r.Changes {
+			a.renewed = &frozenAnswer{stamps: in.stamps(), changes: r.Changes}
+			a.renewed.value, a.renewed.err = lookup.Run(&surroundings{View: v}, q.plugin, q.terms, q.options)
 		}
+		fallthrough
+	case a.renewed != nil: // its file may be gone by now
+		if a.renewed.err == nil {
+			r.Renewed = append(r.Renewed, key)
+			return a.renewed.value.([]any), nil
+		}
+		if a.err == nil {
+			r.doubt(q, a, "fails with the new local files")
+		}
+	case len(bySteps) > 0:
+		old, now := a.stamps[bySteps[0]].content, cachedfile.ContentOf(bySteps[0])
+		printsFile := len(bySteps) == 1 && old.Known() && now.Known() && old.Text() != "" && slices.Equal(a.texts(), []string{old.Text()})
+		if printsFile { // a new build then shows whether the role counts
+			r.Renewed = append(r.Renewed, key)
+			return []any{now.Text()}, nil
+		}
+		r.doubt(q, a, "names a local file that has changed, and may have effects if it runs again")
+	case in.hidden && a.writers != v.run.writers.Load():
+		r.doubt(q, a, "may read a local file that the run has written, and may have effects if it runs again")
 	}
-	return a.value.([]any)
+	return a.value.([]any), a.err
 }
 
 func (a *frozenAnswer) texts() (texts []string) {
@@ -183,7 +218,7 @@ func (a *frozenAnswer) texts() (texts []string) {
 }
 
 // newLookup is for a call that the first evaluation has not made. AtPlace is the one that it replaces, or nil.
-func newLookup(v *View, q request, key string, atPlace *frozenAnswer) ([]any, error) {
+func newLookup(v *View, q request, atPlace *frozenAnswer) ([]any, error) {
 	f := v.root.scope.Frozen
 	if f != nil && inputsOf(v, q).repeatable {
 		found, err := lookup.Run(&surroundings{View: v}, q.plugin, q.terms, q.options)
@@ -194,24 +229,15 @@ func newLookup(v *View, q request, key string, atPlace *frozenAnswer) ([]any, er
 	if atPlace == nil {
 		return nil, jinja.Unknown{Cause: "the lookup " + q.plugin}
 	}
-	words := func(call string) []string {
-		return strings.FieldsFunc(call, func(r rune) bool { return strings.ContainsRune(` '"/_-=`, r) })
-	}
-	added := slices.DeleteFunc(words(key), func(word string) bool { return slices.Contains(words(atPlace.call), word) })
-	f.outdate(atPlace, strings.Join(added, " ")) // only those, since they may be what the role counts
-	if f.renews {
-		warnOfFirstAnswer(v, q)
+	if f.renewal != nil && !lookup.Varies(q.plugin, q.terms) {
+		f.renewal.doubt(q, atPlace, "has other arguments after a local change, and cannot run again")
 	}
 	return atPlace.value.([]any), atPlace.err
 }
 
-func (f *Frozen) outdate(a *frozenAnswer, cause string) {
-	if !f.renews {
-		return
-	}
-	for _, text := range a.texts() {
-		f.outdated.keep(text, cause)
-	}
+func (r *Renewal) doubt(q request, a *frozenAnswer, why string) {
+	r.Doubt = q.at.Errorf("the lookup %s %s; keep its answer with set_fact before the role, or use it in the text of a playbook.Task", q.plugin, why)
+	r.WasEmpty = r.WasEmpty || strings.Join(a.texts(), "") == ""
 }
 
 func warnOfFirstAnswer(v *View, q request) {

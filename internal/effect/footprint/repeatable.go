@@ -13,7 +13,7 @@ var (
 	systemDirectory = lazyregexp.New(`^(/usr)?/bin/`)
 
 	// reader matches programs that cannot write a file, whatever their arguments.
-	reader = lazyregexp.New(`^(basename|cat|cd|cksum|cut|dirname|echo|[ef]?grep|head|jq|md5sum|printf|readlink|sha(1|256|512)sum|tail|tr|true|wc)$`)
+	reader = lazyregexp.New(`^(basename|cat|cd|cksum|cut|dirname|echo|[ef]?grep|head|jq|ls|md5sum|printf|readlink|sha(1|256|512)sum|tail|tr|true|wc)$`)
 
 	// varying matches what gives another answer each time. The word "now" is jq's clock.
 	varying = lazyregexp.New(`(^|\W)/(dev|proc|sys)\b|\$\{?(\$|S?RANDOM|SECONDS|EPOCH|BASHPID)|\bnow\b`)
@@ -24,7 +24,11 @@ var (
 
 	awkActs = lazyregexp.New(`[>|@]|system|getline|rand|time|PROCINFO|ARGV`)
 
-	harmlessOption = lazyregexp.New(`^(sed -[nEr]+|awk -F.+|sort -[bfghnruV]+|base64 -(d|w\d*)|date -(u|u?r|I\w*))$`)
+	harmlessOption = lazyregexp.New(`^(sed -[nEr]+|awk -F.+|sort -[bfghnruV]+|base64 -(d|w\d*)|date -(u|u?r|I\w*)|git .*)$`)
+
+	// gitReads matches the arguments with which git only prints something about a commit.
+	gitReads = lazyregexp.New(`^(-C \S+ )?((describe|ls-files|rev-parse)( .*)?|branch --show-current|config (--get )?\w+\.\S+|` +
+		`(log|rev-list|show|status)( (-n?\d*|-s|--count|--oneline|--porcelain|--(format|pretty)=(format:)?(%([Hhs]|[ac][Ideinst]))+|\w\S*))*)$`)
 )
 
 const sedText = `([^/\\\[\n]|\\.|\[\^?([^/\[\]^\n]|\[:\w+:\])+\])*`
@@ -72,6 +76,8 @@ func onlyReads(call *syntax.CallExpr) bool {
 	switch program {
 	case "base64", "sort":
 		return true
+	case "git":
+		return gitReads().MatchString(strings.Join(args, " "))
 	case "sed":
 		return len(operands) > 0 && sedPrints().MatchString(operands[0])
 	case "awk":
