@@ -2,6 +2,7 @@ package playbook_test
 
 import (
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -160,4 +161,86 @@ func TestKeywordsOfAGoRoleBelongToItsAction(t *testing.T) {
 		return l.playIn(word+".yml", "\nenvironment: {WORD: "+word+"}\nroles: [app]")
 	}
 	l.expectCopy(site, site)
+}
+
+func TestActionThatLooksAlikeIsNotTheSame(t *testing.T) {
+	t.Parallel()
+	for name, handlers := range map[string][2]string{
+		"shell":             {"shell: true && true", "command: true && true"},
+		"empty argument":    {"command: {argv: [echo, '']}", "command: {argv: [echo]}"},
+		"empty template":    {`debug: {msg: "{{ word[:0] }}"}`, "debug: {}"},
+		"empty environment": {"command: echo, environment: {PROXY: ''}", "command: echo"},
+	} {
+		t.Run(name, func(t *testing.T) { newLab(t, "a").expectCopy(withHandler(handlers[0]), withHandler(handlers[1])) })
+	}
+}
+
+func TestConvertedActionIsTheSame(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		handler string
+		action  command.Exec
+	}{
+		"quotes":       {"shell: echo 'a b'", command.Exec{Line: "echo 'a b'"}},
+		"no shell":     {"command: echo $HOME", command.Exec{Line: "echo $HOME"}},
+		"changed_when": {"command: echo, changed_when: true", command.Exec{Line: "echo"}},
+		"keywords":     {"command: echo, any_errors_fatal: true, become_method: sudo", command.Exec{Line: "echo"}},
+		"empty":        {"command: {argv: [echo, '']}, environment: {PROXY: ''}", command.Exec{Args: []string{"echo", ""}, Environment: map[string]string{"PROXY": ""}}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a")
+			l.leavePending(withHandler(c.handler), "shop")
+			l.apply(onAll(func(h *recipes.Host) error {
+				h.DoThen(file.Content{Path: l.dir + "/a/common", Body: "x"}, h.Handler("migrate", c.action))
+				return nil
+			}))
+			l.expect(l.records(), "")
+		})
+	}
+}
+
+// withRelease returns a play that uploads the release in word, and then has a role that includes variables.
+func withRelease(handler string) wordSite {
+	return func(l *lab, word string) recipes.Recipe {
+		l.write("run.sh", "#!/bin/sh\n# {{ word }}")
+		l.write("roles/db/vars/os.yml", "db: any")
+		l.write("roles/db/tasks/main.yml", "[{include_vars: os.yml}]")
+		return l.play("\nvars: {unit: app, word: " + word + "}\ntasks: [" + uploadWord + ", {import_role: {name: db}}, " + stopIfLocked + "]" +
+			"\nhandlers: [{name: migrate, " + handler + "}]")
+	}
+}
+
+func TestNextReleaseLeavesACopyOnlyIfItsActionMayDiffer(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		handler  string
+		wantCopy bool
+	}{
+		"variable": {`command: "echo {{ unit }}"`, false},
+		"script":   {`script: run.sh`, false},
+		"argument": {`script: "run.sh {{ word }}"`, true},
+		"no_log":   {`command: "echo {{ word }}", no_log: true`, true},
+		"template": {`template: {src: run.sh, dest: "{{ dir }}/conf"}`, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a")
+			l.leavePending(withRelease(c.handler), "shop")
+			l.apply(withRelease(c.handler)(l, "blog"))
+			if (l.records() != "") != c.wantCopy {
+				t.Errorf("the markers are %q", l.records())
+			}
+		})
+	}
+}
+
+func TestMarkerDoesNotDependOnThePasswordsOfALogin(t *testing.T) {
+	l := newLab(t, "a")
+	note := func(password string) string {
+		l.must(os.RemoveAll(l.dir + "/a/common"))
+		l.must(os.RemoveAll(l.dir + "/a/state/owed"))
+		const login = "ansible_become_password: WORD-1, db_password: WORD-2, ansible_become_exe: 'wrap {{ db_password }}'"
+		l.leavePending(withHandler("command: echo, become: true, vars: {"+strings.ReplaceAll(login, "WORD", password)+"}"), "shop")
+		return regexp.MustCompile("handler 1 .*").FindStringSubmatch(l.records())[0]
+	}
+	l.expect(note("hunter"), note("gatherer"))
 }

@@ -48,6 +48,9 @@ func (h *handler) id(w *walker) handlerid.ID {
 	y.Causes = h.causes(&d)
 	y.Setting = d.setting(h.task, h.scope, w.handlerInputs().fromNotifierOf(h))
 	h.usage.id = handlerid.OfYAML(y, hide)
+	if y.Setting.Unknown {
+		h.usage.id = h.usage.id.With(d.acrossTargets(h, y))
+	}
 	if d.readsAny(w.handlerInputs().assigned) {
 		h.usage.id = h.usage.id.With(d.acrossFacts(h, y))
 	}
@@ -242,8 +245,12 @@ func (d *identifier) handler(t *project.Task, sc *scope) (y handlerid.YAML) {
 
 // cause names a task and what it works on, like the title of a step in Go.
 func (d *identifier) cause(t *project.Task, sc *scope) string {
+	return strings.Join([]string{t.Name, t.Module, d.text(writtenTarget(t, sc), sc)}, " ")
+}
+
+func writtenTarget(t *project.Task, sc *scope) string {
 	call := writtenCall(t, &sc.keywords)
-	return strings.Join([]string{t.Name, t.Module, d.text(cmp.Or(call["dest"], call["path"], call["name"]), sc)}, " ")
+	return cmp.Or(call["dest"], call["path"], call["name"])
 }
 
 func mayHaveNoLog(k *project.Keywords) bool {

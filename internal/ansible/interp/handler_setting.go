@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
@@ -23,7 +24,7 @@ import (
 // isOutsideSetting takes a field of a task or of its loop.
 func isOutsideSetting(field string) bool {
 	switch field {
-	case "Place", "Name", "Tags", "Listen", "Label", "Diff", "Throttle", "Register", "KeyValue", "Code":
+	case "Place", "Name", "Tags", "Listen", "Label", "Diff", "Throttle", "Register", "KeyValue", "Code", "AnyErrorsFatal", "BecomeMethod":
 		return true // they do not change what it does
 	case "Action", "Module", "Collections", "Args", "ModuleDefaults", "Environment", "Notify", "Items":
 		return true // see [writtenCall]
@@ -41,15 +42,41 @@ var (
 // settingReader builds a [handlerid.Setting], which is unknown if its identifier is partial.
 type settingReader struct {
 	identifier
-	setting handlerid.Setting
+	setting    handlerid.Setting
+	withinPlay bool // it is compared only with other runs of its play, where a name means the same script or module
 }
 
 // setting takes the tasks that may set variables without the walker knowing their values.
 func (d *identifier) setting(t *project.Task, sc *scope, unseen []foundTask) handlerid.Setting {
 	r := settingReader{identifier: identifier{walker: d.walker, hide: d.hide}}
-	d.walker.forEachWithin(t, sc, r.task)
+	return r.describe(t, sc, unseen)
+}
+
+func (r *settingReader) describe(t *project.Task, sc *scope, unseen []foundTask) handlerid.Setting {
+	r.walker.forEachWithin(t, sc, r.task)
 	r.setting.Unknown = r.partial || slices.ContainsFunc(unseen, r.mayReadFrom)
 	return r.setting
+}
+
+// acrossTargets identifies a handler in an unchanged play whose tasks get other targets, as with
+// "dest: /srv/{{ release }}". The failed release may never run again, so its copy would stay forever.
+// As in [identifier.isAssignedLater], what other roles include does not count.
+func (d *identifier) acrossTargets(h *handler, y handlerid.YAML) handlerid.ID {
+	y.Causes = nil
+	var unseen []foundTask
+	for _, found := range d.walker.handlerInputs().fromNotifierOf(h) {
+		t, role := found.task, found.scope.qualified("")
+		if h.isNotifiedBy(found) {
+			y.Causes = append(y.Causes, fmt.Sprintln(t.Name, t.Module, writtenTarget(t, found.scope)))
+		}
+		setsAny := found.opaque || t.Module == "include_vars"
+		if !setsAny || role == "" || role == h.scope.qualified("") {
+			unseen = append(unseen, found)
+		}
+	}
+	r := settingReader{identifier: identifier{walker: d.walker, hide: d.hide}, withinPlay: true}
+	y.Setting = r.describe(h.task, h.scope, unseen)
+	return handlerid.WithinHome(y, d.hide)
 }
 
 // tasksWithRole returns the tasks of the play, and those that a Go role has in YAML. What the role assigns in Go
@@ -73,25 +100,38 @@ func (d *identifier) tasksWithRole(code *goStep, sc *scope) []foundTask {
 func (d *identifier) mayReadFrom(found foundTask) bool {
 	t := found.task
 	return slices.ContainsFunc(d.read, func(name string) bool {
-		sets := func(args value.Node) bool {
-			_, has := args.Get(name)
-			return has || args.Kind != value.Mapping
-		}
+		sets := func(args value.Node) bool { return mayHaveKey(args, name) }
 		return found.opaque || t.Module == "include_vars" || slices.Contains(registerNames(t), name) ||
 			t.Module == "set_fact" && slices.ContainsFunc(t.Args, sets)
 	})
+}
+
+func mayHaveKey(args value.Node, key string) bool {
+	_, has := args.Get(key)
+	return has || args.Kind != value.Mapping
 }
 
 func (r *settingReader) task(found foundTask) {
 	t, sc := *found.task, found.scope
 	t.Keywords = sc.keywords
 	r.partial = r.partial || found.opaque || mayHaveNoLog(&t.Keywords) || r.mayReadFiles(&t)
-	for _, text := range writtenCall(found.task, &t.Keywords) {
+	for name, text := range writtenCall(found.task, &t.Keywords) {
 		r.partial = r.partial || text == encryptedEntry && t.Block == nil
 		if t.Loop != nil && t.Loop.Var == nil {
-			text = printedItem().ReplaceAllString(text, "")
+			text = printedItem().ReplaceAllString(text, "item")
 		}
-		r.text(text, sc)
+		if r.text(text, sc) == "" {
+			r.setting.AddEmpty(len(r.setting.Logins), name)
+		}
+	}
+	for _, args := range t.Args {
+		r.addEmptyParts("", args)
+	}
+	for _, environment := range t.Environment {
+		r.addEmptyParts("environment", environment)
+	}
+	if len(t.Notify) == 0 && t.Register == nil { // then it decides only what is reported
+		t.ChangedWhen = nil
 	}
 	entries := handlerid.Call{}
 	r.addFields(entries, reflect.ValueOf(t))
@@ -111,6 +151,23 @@ func (r *settingReader) task(found foundTask) {
 	r.addLogin(sc)
 }
 
+// addEmptyParts finds what [addEntries] leaves out.
+func (r *settingReader) addEmptyParts(name string, n value.Node) {
+	add := func(key string, part value.Node) {
+		key = strings.TrimPrefix(name+"."+key, ".")
+		if part.Text == "" && len(part.Items)+len(part.Pairs) == 0 {
+			r.setting.AddEmpty(len(r.setting.Logins), key)
+		}
+		r.addEmptyParts(key, part)
+	}
+	for i, item := range n.Items {
+		add(fmt.Sprint(i), item)
+	}
+	for _, e := range n.Pairs {
+		add(e.Key, e.Value)
+	}
+}
+
 // mayReadFiles is about the control node. Their content would prove nothing, since the run may still change it.
 func (r *settingReader) mayReadFiles(t *project.Task) bool {
 	if t.Loop != nil && !slices.Contains([]string{"", "items", "list"}, t.Loop.Lookup) {
@@ -118,6 +175,9 @@ func (r *settingReader) mayReadFiles(t *project.Task) bool {
 	}
 	if t.Block != nil || t.Module == goTask || r.walker.includes(t) {
 		return false
+	}
+	if r.withinPlay { // a source may be a template, or be made by the run
+		return slices.ContainsFunc(t.Args, func(args value.Node) bool { return mayHaveKey(args, "src") || mayHaveKey(args, "template") })
 	}
 	m, native := r.walker.run.modules[t.Module]
 	return !native || len(m.Sources.Params) > 0

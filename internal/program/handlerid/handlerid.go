@@ -60,6 +60,7 @@ func OfHandler(m program.Marker, work Work, hide Hide) ID {
 		digests = append(digests, hide.keyOfCalls([]Call{call}))
 	}
 	setting := work.Setting
+	setting.addTyped(call)
 	setting.Unknown = setting.Unknown || !slices.Equal(hide.textsOf(action), action.Texts) || call.HasSecret(hide)
 	id := ID{Keys: []string{stepid.Short(home, titles)}, Accepted: []string{titles}}
 	return id.With(ID{Keys: setting.keys(call["become_user"], hide, digests...), Accepted: digests}).With(work.acrossFilters(hide, actionKey))

@@ -57,8 +57,29 @@ func OfYAML(y YAML, hide Hide) ID {
 	if len(y.Inputs) > 0 {
 		id = ID{Keys: []string{stepid.Short(home, stepid.SumOfSet(hide.keysOfCalls(y.Inputs)))}, Accepted: id.Keys}
 	}
-	y.Setting.Unknown = y.Setting.Unknown || slices.ContainsFunc(y.Calls, func(c Call) bool { return c.HasSecret(hide) })
-	return id.With(ID{Keys: y.Setting.keys("", hide, hide.keyOfCalls(y.Calls)), Accepted: []string{action}})
+	return id.With(ID{Keys: y.actionKeys(hide), Accepted: []string{action}})
+}
+
+// WithinHome identifies a handler only by its action, its home and its causes together.
+func WithinHome(y YAML, hide Hide) (id ID) {
+	_, home := y.keys(hide)
+	for _, action := range y.actionKeys(hide) {
+		id.Keys = append(id.Keys, stepid.Short(action, home))
+	}
+	return id
+}
+
+// actionKeys returns none if the action cannot be compared.
+func (y YAML) actionKeys(hide Hide) []string {
+	for i, call := range y.Calls {
+		if call.HasSecret(hide) {
+			return nil
+		}
+		if call["module"] == "command" {
+			y.Setting.addWithoutShell(i, cmp.Or(call["_raw_params"], call["cmd"]))
+		}
+	}
+	return y.Setting.keys("", hide, hide.keyOfCalls(y.Calls))
 }
 
 // Summary identifies the calls, the home and the causes together. Hosts store digests of it.
