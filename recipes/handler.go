@@ -45,7 +45,11 @@ func (h *Host) Handler(name string, do tasks.Action) *Handler {
 		return hd
 	}
 	hd := &Handler{Name: name, Action: do}
-	h.Handlers, h.declared = append(h.Handlers, hd), append(h.declared, declaration{hd, program.PlaceFor(h, program.CallSite())})
+	d := declaration{handler: hd, caller: program.PlaceFor(h, program.CallSite())}
+	if _, is := do.(program.Interpreted); is {
+		d.inYAML = program.UserSite()
+	}
+	h.Handlers, h.declared = append(h.Handlers, hd), append(h.declared, d)
 	return hd
 }
 
@@ -69,16 +73,19 @@ func sameAction(a, b tasks.Action) bool {
 type declaration struct {
 	handler *Handler
 	caller  program.Caller
+	inYAML  program.Caller // see [Work]
 }
 
 // callerOf returns where the handler was declared, if that is known.
-func (h *Host) callerOf(hd *Handler) program.Caller {
+func (h *Host) callerOf(hd *Handler) program.Caller { return h.declarationOf(hd).caller }
+
+func (h *Host) declarationOf(hd *Handler) declaration {
 	for _, d := range h.declared {
 		if d.handler == hd {
-			return d.caller
+			return d
 		}
 	}
-	return 0
+	return declaration{}
 }
 
 // longest is the maximum length in bytes of a handler's file name, which must

@@ -66,8 +66,9 @@ type Work struct {
 	placed bool // a built-in role has added it under the line of its own caller
 
 	caller   program.Caller
-	harmless int32    // how many of the next tasks are known not to undo it
-	parts    *[2]Work // that were merged into it; may be nil
+	inYAML   program.Caller // the user's call for a task in YAML or a module, whose caller is hrun
+	harmless int32          // how many of the next tasks are known not to undo it
+	parts    *[2]Work       // that were merged into it; may be nil
 }
 
 // shared reports whether the work is from [Host.Do], and may stand for several calls.
@@ -199,6 +200,9 @@ func (h *Host) append(w Work) {
 	}
 	if deferred, ok := w.Task.(Deferred); ok {
 		w.Task = deferred.revealed(h.play)
+	}
+	if flow, ok := w.Task.(program.Flow); ok && flow.Call != nil {
+		w.inYAML = program.UserSite()
 	}
 	h.adoptCall(w)
 	if h.play != nil {

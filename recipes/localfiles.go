@@ -1,6 +1,7 @@
 package recipes
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -309,7 +310,7 @@ func (p *Play) fileTraceWithout(unchanged map[string]bool, call program.Caller, 
 
 // fileUseOf implements [stepid.Step.FileUse].
 func (p *Play) fileUseOf(w Work) stepid.FileUse {
-	use := stepid.FileUse{InSource: p.fileTraceOf(w.caller, w.branch)}
+	use := stepid.FileUse{InSource: p.fileTraceOf(cmp.Or(w.inYAML, w.caller), w.branch)}
 	if w.branch == nil {
 		use.Task, _ = w.target(inventory.Host{})
 	}

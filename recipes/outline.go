@@ -1,6 +1,7 @@
 package recipes
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -120,7 +121,7 @@ func (h *Host) outline(stageTags []string) (steps []stepid.Step, named []*option
 	for _, hd := range h.Handlers {
 		s := stepid.Step{Host: h.Name, Stage: h.within, Title: hd.marker().String(), Line: h.callerOf(hd).Short()}
 		s.Content = stepid.Of(hd.Name, hd.Action)
-		s.FileUse.InSource = h.play.fileTraceOf(h.callerOf(hd), nil)
+		s.FileUse.InSource = h.play.fileTraceOf(cmp.Or(h.declarationOf(hd).inYAML, h.callerOf(hd)), nil)
 		steps = append(steps, s)
 	}
 	return steps, named

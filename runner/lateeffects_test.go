@@ -93,6 +93,16 @@ func TestLateWorkThatFillsAList(t *testing.T) {
 	}
 }
 
+func TestLateWorkWithoutSourceThatAnOldFileLeavesOut(t *testing.T) {
+	t.Parallel()
+	r := &auditedRelease{artifact: newArtifact(t, nil), role: (*auditedRelease).unlessOldWithoutSource}
+	r.write("dist/app", "old")
+	_, err := r.client.Apply(t.Context(), r)
+	if !strings.Contains(fmt.Sprint(err), untestable) {
+		t.Errorf("error: %v", err)
+	}
+}
+
 // singleRelease ships a file to the first host that arrives.
 type singleRelease struct {
 	*artifact
@@ -168,6 +178,17 @@ func (r *auditedRelease) withoutSource(h *recipes.Host, app func() file.Content)
 	h.After(h.Task(r.run("true")), func(h *recipes.Host, _ recipes.Result) error {
 		r.audit(h.Name)
 		h.Do(app())
+		return nil
+	})
+}
+
+func (r *auditedRelease) unlessOldWithoutSource(h *recipes.Host) {
+	app := r.content()
+	h.After(h.Task(command.Read{Name: "installed", Script: "printf old"}), func(h *recipes.Host, got recipes.Result) error {
+		r.audit(h.Name)
+		if got.Stdout != app.Body {
+			h.Do(app)
+		}
 		return nil
 	})
 }

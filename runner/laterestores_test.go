@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -121,4 +122,40 @@ func TestUntestableRestoreFromALateRead(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestLateRollbackThatStopsTheRunSavesTheOldValues(t *testing.T) {
+	t.Parallel()
+	a := newPatched(t, func(a *artifact, p *recipes.Play, text string) {
+		p.AddError(a.onWeb(p, func(h *recipes.Host) {
+			h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error {
+				token := sh.NewSecret("token-" + text)
+				h.Try(adding(a.run("false"))).Rollback(asRole(func(h *recipes.Host) {
+					h.Do(command.Run{Name: "set " + token.Reveal(), Script: sh.Cmd("echo", text), Input: token})
+				}))
+				return nil
+			})
+			h.Do(file.Content{Path: a.dir + "/out/next", Body: text})
+		}))
+	})
+	message := a.expectError(savedClause).Error()
+	a.expectSavedIn(message, "original")
+	if strings.Contains(message, "token-") {
+		t.Errorf("shows a secret: %s", message)
+	}
+}
+
+func TestLateRescueThatOnlyTheNewFileAdds(t *testing.T) {
+	t.Parallel()
+	newPatched(t, func(a *artifact, p *recipes.Play, text string) {
+		p.AddError(a.onWeb(p, func(h *recipes.Host) {
+			h.Do(file.Content{Path: a.dir + "/out/next", Body: text})
+			h.After(h.Task(command.Read{Name: "version", Script: "printf original"}), func(h *recipes.Host, r recipes.Result) error {
+				if r.Stdout != text {
+					h.Try(adding(a.run("false"))).Rescue(adding(a.run("true")))
+				}
+				return nil
+			})
+		}))
+	}).expectNoWarning()
 }

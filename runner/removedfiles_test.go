@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/playbook"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -23,6 +24,8 @@ func TestRecipeThatRemovesALocalFile(t *testing.T) {
 		{"compile remove, ship", true},
 		{"remove, compile, ship", true},
 		{"compile remove, script", true},
+		{"compile remove, yaml", true},
+		{"compile remove, handler", true},
 		{"ship, touch remove, touch", false},
 		{"ship remove", false},
 		{"late remove", false},
@@ -59,6 +62,11 @@ func TestRecipeThatRemovesALocalFile(t *testing.T) {
 								shipWithoutSource(h, app)
 							case "script":
 								h.Task(a.run(sh.Cmd("touch", "out/app", text)))
+							case "yaml":
+								playbook.Task(h, fmt.Sprintf("copy: {content: %q, dest: %q}", text, a.dir+"/out/app"))
+							case "handler":
+								publish := playbook.Handler(h, fmt.Sprintf("{name: publish, command: %q}", "echo "+text))
+								h.DoThen(run("true"), publish)
 							default:
 								h.Task(steps[name])
 							}

@@ -88,6 +88,20 @@ func TestSourcelessCollectorBeforeNewStages(t *testing.T) {
 	}
 }
 
+// It must not run in parallel either.
+func TestSourcelessCleanupAfterAnUploadSucceeds(t *testing.T) {
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		a.locally(p, "build", a.compile(""))
+		p.AddError(a.ship(p))
+		a.onControlNode(p, "clean", func(h *recipes.Host) {
+			doWithoutSource(h, command.Run{Name: "tag", Script: "awk 'BEGIN {}' >tag", Directory: a.dir})
+			doWithoutSource(h, command.Run{Name: "clean", Script: "echo dist/app | xargs rm", Directory: a.dir})
+		})
+		return nil
+	})
+	a.expectShipped(a.client.Apply(t.Context(), a))
+}
+
 //line missing.go:400
 func doWithoutSource(h *recipes.Host, task tasks.Task) { h.Do(task) }
 

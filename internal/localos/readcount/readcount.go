@@ -19,17 +19,28 @@ const wakeupSize = 8
 // not a read. It reports true on other systems, and if any goroutine has read anything. The Go runtime
 // also reads occasionally, so a single call can give a false positive.
 func MayRead(fn func()) bool {
+	return MayReadMore(func() int64 {
+		fn()
+		return 0
+	})
+}
+
+// MayReadMore is like MayRead, but the function returns a number of bytes that it has read and that do not count.
+func MayReadMore(fn func() (known int64)) bool {
 	before, size := current()
-	fn()
+	known := fn()
 	after, sizeAfter := current()
 	if size == 0 || sizeAfter == 0 {
 		return true
 	}
 	during := counts{
-		bytesRead:    after.bytesRead - before.bytesRead - size, // a kernel that does not count gives a negative number
+		bytesRead:    after.bytesRead - before.bytesRead - size - known, // a kernel that does not count gives a negative number
 		bytesWritten: after.bytesWritten - before.bytesWritten,
 		reads:        after.reads - before.reads - 1,
 		writes:       after.writes - before.writes,
+	}
+	if known > 0 { // those have taken any number of calls
+		during.reads = during.writes
 	}
 	return during.bytesRead != 0 && !during.onlyWakeups()
 }

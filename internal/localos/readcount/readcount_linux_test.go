@@ -47,3 +47,23 @@ func TestMayRead(t *testing.T) {
 		}
 	}
 }
+
+func TestMayReadMore(t *testing.T) {
+	path := t.TempDir() + "/file"
+	err := os.WriteFile(path, []byte("12345"), 0o600)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for known, want := range map[int64]bool{4: true, 5: false, 6: true} {
+		always := true
+		for range 10 {
+			always = always && MayReadMore(func() int64 {
+				_, _ = os.ReadFile(path) // the counts show a failure
+				return known
+			})
+		}
+		if always != want {
+			t.Errorf("got %v for %d known bytes", always, known)
+		}
+	}
+}

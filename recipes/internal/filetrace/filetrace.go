@@ -202,7 +202,7 @@ func (t trace) assign(to name, value ast.Node, around []ast.Node) {
 	if t.counted == Possible && t.isKnown(value, around) {
 		t.known[to] = true
 	}
-	if to.isValue() && makesContainer(value) {
+	if to.isValue() && (makesContainer(value) || t.returnsContainer(value, around)) {
 		t.containers[to] = true
 	}
 	t.derive(to, value, around)

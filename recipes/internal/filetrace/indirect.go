@@ -21,7 +21,7 @@ var (
 	fillsFirstArgument = lazyregexp.New(`^([cC]opy(N|Buffer)?|Execute(Template)?|Fprint(f|ln)?)$`)
 
 	// loadsNothing matches the calls of unknown code that bring no data of their own. Any other may fill a variable.
-	loadsNothing = lazyregexp.New(`^(Must)?(Add|Check|Del|Delete|Inc|Set|Validate|Verify)$`)
+	loadsNothing = lazyregexp.New(`^(Must)?(Check|Del|Delete|Inc|Set|Validate|Verify)$`)
 
 	errorOrCount = lazyregexp.New(`^(_|n|written|err\w*|\w*[eE]rr)$`)
 
@@ -92,8 +92,11 @@ func (t trace) fillByCall(call *ast.CallExpr, around []ast.Node) {
 		return
 	}
 	var targets []name
-	if method, ok := call.Fun.(*ast.SelectorExpr); ok && !t.isPackage(method.X, around) && !keepsResult(around) {
-		targets = append(targets, t.of(method.X, around))
+	if method, ok := call.Fun.(*ast.SelectorExpr); ok && !t.isPackage(method.X, around) {
+		receiver := t.of(method.X, around)
+		if !keepsResult(around) || t.isLocalContainer(receiver) {
+			targets = append(targets, receiver)
+		}
 	}
 	args := slices.DeleteFunc(slices.Clone(call.Args), func(arg ast.Expr) bool { return lastWord(arg) == "ctx" })
 	if fillsFirstArgument().MatchString(word) {
@@ -114,6 +117,21 @@ func (t trace) fillByCall(call *ast.CallExpr, around []ast.Node) {
 	for _, target := range targets {
 		t.fill(target)
 	}
+}
+
+// isLocalContainer reports whether a function has made a variable itself. One that it was given, such as a store,
+// is more likely to return a file than to keep it.
+func (t trace) isLocalContainer(variable name) bool {
+	return t.containers[variable] && variable.in != nil && !slices.Contains(parameters(variable.in), variable)
+}
+
+// returnsContainer reports whether a value is from one of the package's functions, and a call may change it.
+func (t trace) returnsContainer(value ast.Node, around []ast.Node) bool {
+	call, ok := value.(*ast.CallExpr)
+	return ok && slices.ContainsFunc(t.functions[t.of(call.Fun, around)], func(function ast.Node) bool {
+		results := signatureOf(function).Results
+		return results.NumFields() > 0 && isContainerType(results.List[0].Type)
+	})
 }
 
 // feedCallbacks follows a call of another package into the functions that it gets, as in fs.WalkDir.

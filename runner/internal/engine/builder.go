@@ -38,6 +38,7 @@ type builder struct {
 	facts      recipes.Facts
 	done       []*recipes.Stage // that next has returned so far
 	last       *recipes.Play    // that they are from
+	running    *recipes.Stage   // nil between stages, unless the run has stopped in that one
 	past       past
 	told       program.Past // what builds know of it
 
@@ -80,9 +81,7 @@ func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *build
 }
 
 func (b *builder) build(known recipes.Facts) (play *recipes.Play, err error) {
-	b.guarded(func() {
-		b.countReads(func() { play, err = b.plainBuild(known) })
-	})
+	b.guarded(func() { play, err = b.countReads(known) })
 	return play, err
 }
 
@@ -104,6 +103,9 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 	var reads bool
 	if err == nil {
 		play, reads, err = b.confirmReads(ctx, play)
+	}
+	if err == nil {
+		play, err = b.pauseAtEnd(ctx, play)
 	}
 	if err == nil {
 		play, err = b.pauseAhead(ctx, play)
@@ -175,6 +177,7 @@ func (b *builder) afterStage(ctx context.Context, s *recipes.Stage) bool {
 	if c.at < 0 {
 		return true
 	}
+	b.running = nil
 	b.collected.take(b.last, c.at+1)
 	b.noteWriteBacks(c.at + 1)
 	var err error

@@ -67,12 +67,6 @@ func (c *collected) wouldDouble(fn *program.AfterFunc) bool {
 	return mayAddUp(fn) && (c.Unprotected() || fn.Source != nil && !c.Collected())
 }
 
-// mayLoseResults reports whether a function without source may have kept results outside the recipe, where a
-// reset by another build would go unnoticed.
-func (c *collected) mayLoseResults() bool {
-	return !c.Collected() && slices.ContainsFunc(c.called, func(fn *program.AfterFunc) bool { return fn.Source == nil })
-}
-
 func calledIn(play *recipes.Play, stage int) []*program.AfterFunc {
 	return slices.DeleteFunc(program.OutlineOf(play.Context()).AfterFuncs(stage), func(fn *program.AfterFunc) bool { return fn.Got.Load() == nil })
 }

@@ -94,13 +94,16 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 		if err == nil {
 			r.stages(ctx, now, later)
 			b.collected.take(b.last, len(b.done)) // a run that stops has not reported its last stage
+			b.checkStoppedStage(ctx)
 			b.endPauses()
+			b.finishAtEnd()
 			b.checkStanding(ctx)
 			b.noteWriteBacks(len(b.done))
 			err = b.stale
 		}
 	}
 	b.endPauses()
+	b.finishAtEnd()
 	b.dropAwaiting()
 	b.restoreAtEnd()
 	b.noteWriteBacks(math.MaxInt)

@@ -71,7 +71,7 @@ func (c *comparison) usesMadeFiles(ctx context.Context) bool {
 	renewsLateWork := c.outdated && len(c.later) == 0
 	hasFile := func(s stepid.Step) bool {
 		task, _ := s.FileUse.Task.(tasks.Task)
-		return localuse.WrittenSince(task, c.made.since) || c.made.lacked && maySend(s) || renewsLateWork && s.Late
+		return localuse.WrittenSince(task, c.made.since) || c.made.lacked && maySend(s, true) || renewsLateWork && s.Late
 	}
 	for at := c.at + 1; at < len(c.done); at++ {
 		if slices.ContainsFunc(c.ofWorkingHosts(stepsOf(c.last, at)), hasFile) {

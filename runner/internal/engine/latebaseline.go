@@ -8,6 +8,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
 
 // takeBaseline finds the functions to test, and their work with the old files.
@@ -113,12 +114,13 @@ func (l *lateCheck) reportUntestable() {
 			followsWrite[site{s.Host, s.Line}] = true
 		}
 	}
+	sends := func(s stepid.Step) bool { return maySend(s, true) }
 	unchanged := l.readFiles.unchanged()
 	for _, fn := range l.untestable {
 		l.standing.doubt(site{fn.Host, fn.Line})
 		problem := fn.Line + ": this function of After has side effects, so hrun cannot call it again to test whether it has used an old local file"
 		written := l.late.written || followsWrite[site{fn.Host, fn.Line}]
-		sendsUnseen := fn.Source == nil && l.reads && slices.ContainsFunc(fn.Added(), maySend)
+		sendsUnseen := fn.Source == nil && l.reads && (l.hasWorkedForOthers() || slices.ContainsFunc(fn.Added(), sends))
 		holdsFile := fn.HoldsOtherFile(unchanged)
 		switch {
 		case fn.CleansUp: // it may put back old content
@@ -133,4 +135,15 @@ func (l *lateCheck) reportUntestable() {
 			l.run.events.Warn(warning.LocalFile.Labelf("%s; %s", problem, lockHint))
 		}
 	}
+}
+
+// hasWorkedForOthers reports whether the running build has had a stage that may make its inputs. A function without
+// source then counts even if it adds no work, since an old file may be the reason for that.
+func (c *comparison) hasWorkedForOthers() bool {
+	for at := c.late.first; at <= c.at; at++ {
+		if worksForOthers(c.last, at) {
+			return true
+		}
+	}
+	return false
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 // This file calls the functions of other builds for a [lateCheck].
@@ -107,7 +108,18 @@ func (l *lateCheck) workOf(b *sideBuild, of map[site]bool, results func(*program
 		}
 		l.addDeferred(found, b.Play, of)
 	})
+	l.concealWork(b, found)
 	return found
+}
+
+// concealWork is like [builder.conceal], for what the functions of a build have added.
+func (l *lateCheck) concealWork(b *sideBuild, w work) {
+	l.run.events.Mask.Add(b.Concealed()...)
+	for _, s := range l.flatten(w) {
+		if task, is := s.FileUse.Task.(tasks.Task); is {
+			l.run.events.Mask.AddTask(task)
+		}
+	}
 }
 
 // workOfRun returns what the run itself has added at some sites.

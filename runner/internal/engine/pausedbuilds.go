@@ -25,6 +25,7 @@ type pausedBuilds struct {
 	ofStage  *pausedBuild   // for the stages that follow the running one; may be nil
 	reserve  *pausedBuild   // in case those need a file that is missing after it, or a [reference]; may be nil
 	sample   *sideBuild     // a whole build from just before those two
+	atEnd    *pausedBuild   // see newstages.go; may be nil
 	awaiting []*pausedBuild // the reserves of earlier stages, until the files exist
 
 	obstacle string         // see [builder.obstacleToPause]
@@ -52,6 +53,7 @@ func (b *builder) beforeStage(s *recipes.Stage) {
 	if at < 0 {
 		return
 	}
+	b.running = s
 	b.restores.since = time.Now()
 	b.watchCaches(at)
 	if !b.pauses(b.last) {

@@ -3,11 +3,14 @@ package engine
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/localos/readcount"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks/file"
 )
 
 // Without a recipe's source, only the system can tell whether its build reads files.
@@ -15,13 +18,41 @@ import (
 // enoughReadingBuilds must come in a row, since one may only fill a cache, or overlap with a read of the runtime.
 const enoughReadingBuilds = 6
 
-// countReads runs a build.
-func (b *builder) countReads(build func()) {
+// countReads runs a build. The files of its uploads do not count, since an upload tests its own file.
+func (b *builder) countReads(known recipes.Facts) (play *recipes.Play, err error) {
 	b.readingBuilds++
-	read := readcount.MayRead(build)
+	started := time.Now()
+	read := readcount.MayReadMore(func() int64 {
+		play, err = b.plainBuild(known)
+		if err != nil {
+			return 0
+		}
+		return bytesOfUploads(play, started)
+	})
 	if !read {
 		b.readingBuilds = 0
 	}
+	return play, err
+}
+
+// bytesOfUploads returns how much file.Local has read for the uploads of a play since some time.
+func bytesOfUploads(play *recipes.Play, since time.Time) (total int64) {
+	counted := map[time.Time]bool{} // hosts may share a read
+	for _, s := range play.Stages {
+		for _, h := range s.Hosts {
+			for _, w := range h.Work {
+				upload, is := w.Task.(file.Upload)
+				if !is {
+					continue
+				}
+				if at := localuse.ReadAt(w.Task); at.After(since) && !counted[at] {
+					counted[at] = true
+					total += int64(len(upload.Source.Text)) + upload.Source.File.Size
+				}
+			}
+		}
+	}
+	return total
 }
 
 // probeForReads reports whether the play reads files, and may call [builder.buildToCompare] to find out.

@@ -45,7 +45,7 @@ func ownRescues(steps []stepid.Step) []stepid.Step {
 // checkRescues follows each stage. It is for the work of After and of deferred tasks, which no build lists.
 func (l *lateCheck) checkRescues(ctx context.Context) {
 	first := l.restores.first
-	if first == nil || first.spare.Play == nil || l.at >= first.end {
+	if first == nil || first.spare.Play == nil || l.late.spare.Play == nil || l.at >= first.end {
 		return
 	}
 	reached := l.reachedRescues()
@@ -60,16 +60,34 @@ func (l *lateCheck) checkRescues(ctx context.Context) {
 		return stepList{all: steps, later: steps}
 	}
 	oldWork := l.workOf(first.spare, sites, sameResults)
-	old, now := listOf(oldWork), listOf(l.workOfRun(sites))
+	ran := l.workOfRun(sites)
+	maps.DeleteFunc(ran, func(at site, _ []stepid.Step) bool { return len(ownRescues(oldWork[at])) == 0 })
+	old, now := listOf(oldWork), listOf(ran)
 	changed := l.changedIn(ctx, old, now, nil, func(b *sideBuild) stepList { return listOf(l.workOf(b, sites, sameResults)) })
 	l.early.replaceRescues(first.replacedBy, changed, old, now)
 
+	repeated := l.workOf(l.late.spare, sites, sameResults)
 	for _, fn := range l.called {
 		at := site{fn.Host, fn.Line}
-		if reached[at] && len(oldWork[at]) == 0 && (fn.Source == nil || fn.HoldsFile(true)) {
+		untestable := reached[at] && len(oldWork[at])+len(repeated[at]) == 0
+		if !untestable {
+			continue
+		}
+		reads := l.probeForReads()
+		if fn.Source == nil && reads || fn.HoldsFile(reads) {
 			l.errAtEnd = cmp.Or(l.errAtEnd, fmt.Errorf("%s: a rescue of this function of After may have used a local file that stage %s has changed, "+
 				"and hrun cannot call the function again to test that; %s", fn.Line, first.replacedBy, rescueHint))
 		}
+	}
+}
+
+// checkStoppedStage is for the stage in which a run has stopped, as it may after a rollback.
+func (b *builder) checkStoppedStage(ctx context.Context) {
+	c := comparison{builder: b, at: slices.Index(b.done, b.running)}
+	b.running = nil
+	if c.at >= 0 && b.restores.first != nil {
+		b.collected.EndStage()
+		c.lateCalls().checkRescues(ctx)
 	}
 }
 

@@ -79,21 +79,20 @@ func (c *comparison) noteUncompared(steps []stepid.Step) {
 	steps = c.used(steps)
 	i := slices.IndexFunc(steps, func(s stepid.Step) bool {
 		task, _ := s.FileUse.Task.(tasks.Task)
-		return c.run.fleet.Selected(s.Host) && (maySend(s) || c.run.fleet.OriginWasGone(task))
+		return c.run.fleet.Selected(s.Host) && (maySend(s, c.late.reads) || c.run.fleet.OriginWasGone(task))
 	})
 	if i >= 0 {
 		c.errAtEnd = cmp.Or(c.errAtEnd, fmt.Errorf("%s may be out of date: %w", steps[i].Describe(), c.uncompared))
 	}
 }
 
-// maySend reports whether a step writes a whole file, or its source shows that it may pass one on. It is for
-// a build that reads files.
-func maySend(s stepid.Step) bool {
+// maySend reports whether a step writes a whole file, or its source shows that it may pass one on.
+func maySend(s stepid.Step, buildReads bool) bool {
 	task, isTask := s.FileUse.Task.(tasks.Task)
 	if s.FileUse.InSource == nil || isTask && !localuse.MaySend(task) {
 		return false
 	}
-	return localuse.SendsFile(task) || s.FileUse.InSource(true)
+	return localuse.SendsFile(task) || s.FileUse.InSource(buildReads)
 }
 
 // seemsToSend returns a test that is like maySend, but needs some sign of a local file or a listing.
