@@ -88,6 +88,7 @@ func (h *Host) outline(stageTags []string) (steps []stepid.Step, named []*option
 			continue
 		}
 		s := stepid.Step{Host: h.Name, Stage: h.within, Title: w.title(), Line: w.caller.Short(), Content: w.content()}
+		s.YAMLLine = w.inYAML.Short()
 		s.StageNumber = h.stage
 		s.Made = h.madeBy(w)
 		s.Opaque = s.Made != nil || w.branch != nil
@@ -121,10 +122,27 @@ func (h *Host) outline(stageTags []string) (steps []stepid.Step, named []*option
 	for _, hd := range h.Handlers {
 		s := stepid.Step{Host: h.Name, Stage: h.within, Title: hd.marker().String(), Line: h.callerOf(hd).Short()}
 		s.Content = stepid.Of(hd.Name, hd.Action)
-		s.FileUse.InSource = h.play.fileTraceOf(cmp.Or(h.declarationOf(hd).inYAML, h.callerOf(hd)), nil)
+		d := h.declarationOf(hd)
+		s.YAMLLine = d.inYAML.Short()
+		s.ForRescue = h.onlyRescuesNotify(hd)
+		s.FileUse.InSource = h.play.fileTraceOf(cmp.Or(d.inYAML, d.caller), nil)
 		steps = append(steps, s)
 	}
 	return steps, named
+}
+
+// onlyRescuesNotify implements [stepid.Step.ForRescue].
+func (h *Host) onlyRescuesNotify(hd *Handler) (found bool) {
+	for _, w := range h.Work {
+		if !slices.Contains(w.Notify, hd) {
+			continue
+		}
+		if !w.section.rescues() || w.isBuiltIn() {
+			return false
+		}
+		found = true
+	}
+	return found
 }
 
 // keyOf finds the same work in another build.
@@ -240,7 +258,7 @@ func (h *Host) stepsAdded(b *branch, work []Work) (all []stepid.Step) {
 			all = append(all, stepid.Step{
 				Host: h.Name, Title: w.title(), Line: w.caller.Short(), Content: w.content(),
 				Follows: []string{name}, Made: h.madeBy(w), FileUse: h.play.fileUseOf(w), BuiltIn: w.isBuiltIn(),
-				Rescues: w.section.rescues() || w.addedBy.rescues(),
+				Rescues: w.section.rescues() || w.addedBy.rescues(), YAMLLine: w.inYAML.Short(),
 			})
 		}
 	}

@@ -83,7 +83,7 @@ func TestRecipeThatRemovesALocalFile(t *testing.T) {
 			result, err := a.client.Apply(t.Context(), a)
 			if !c.fails {
 				a.expectShipped(result, err)
-			} else if !strings.Contains(fmt.Sprint(err), " on web may be out of date") {
+			} else if !strings.Contains(fmt.Sprint(err), " on web may be out of date") || strings.Contains(err.Error(), "playbook/task.go") {
 				t.Errorf("error: %v", err)
 			}
 		})

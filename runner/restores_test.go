@@ -235,3 +235,17 @@ func TestResultConfirmsTheNewContent(t *testing.T) {
 	a.expectNoWarning()
 	a.expectFile("config", "new")
 }
+
+func TestHandlerOfARescueFromALateRead(t *testing.T) {
+	t.Parallel()
+	deploy := func(body sh.Script) *artifact {
+		return newPatched(t, func(a *artifact, p *recipes.Play, text string) {
+			p.AddError(a.onWeb(p, func(h *recipes.Host) {
+				revert := h.Handler("revert", command.Action{Script: sh.Cmd("echo", text)})
+				h.Try(adding(a.run(body))).Rescue(asRole(func(h *recipes.Host) { h.DoThen(a.run(":"), revert) }))
+			}))
+		})
+	}
+	deploy("false").expectSavedValue("original")
+	deploy("true").expectNoWarning()
+}

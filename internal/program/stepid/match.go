@@ -1,6 +1,7 @@
 package stepid
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
@@ -9,6 +10,7 @@ import (
 type Step struct {
 	Host, Stage, Title string
 	Line               string // that has added it
+	YAMLLine           string // the user's line for a task in YAML, whose Line is in hrun
 	Name               string // of its result; may be empty
 	Content
 
@@ -19,6 +21,7 @@ type Step struct {
 	Opaque      bool     // a function makes its work during the run
 	BuiltIn     bool     // a recipe of hrun has added it
 	Rescues     bool     // it is in Rescue or Rollback
+	ForRescue   bool     // it is a handler that only such steps notify
 	Late        bool     // that function is the user's, so it may hold what the build has read
 
 	// Unmatched says that the recipe uses its result, but that it is not known to be a step that has run.
@@ -75,7 +78,7 @@ func (s Step) Describe() string {
 	if s.Line == "" {
 		return s.Title + " on " + s.Host
 	}
-	return s.Line + ": " + s.Title + " on " + s.Host
+	return cmp.Or(s.YAMLLine, s.Line) + ": " + s.Title + " on " + s.Host
 }
 
 // sumsOf computes them once, since a build compares its steps again for each result.

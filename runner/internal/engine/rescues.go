@@ -39,7 +39,7 @@ func (c *comparison) rescuesOf(play *recipes.Play) (l stepList) {
 
 // ownRescues leaves out those of the built-in recipes, which restore from the host's own copies.
 func ownRescues(steps []stepid.Step) []stepid.Step {
-	return slices.DeleteFunc(slices.Clone(steps), func(s stepid.Step) bool { return !s.Rescues || s.BuiltIn })
+	return slices.DeleteFunc(slices.Clone(steps), func(s stepid.Step) bool { return !s.Rescues && !s.ForRescue || s.BuiltIn })
 }
 
 // checkRescues follows each stage. It is for the work of After and of deferred tasks, which no build lists.
