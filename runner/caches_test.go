@@ -108,6 +108,12 @@ func TestCachedFileInAnotherEncodingFails(t *testing.T) {
 	a.expectVersion(&encodedVersion{Dir: a.dir}, "bmV3", false)
 }
 
+func TestCachedFileThatChangesInPartFails(t *testing.T) {
+	a := newArtifact(t, nil)
+	a.write("VERSION", " new draft")
+	a.expectStale(a.client.Apply(t.Context(), &encodedVersion{Dir: a.dir}))
+}
+
 func TestCachedFileThatIsFirstReadAfterItsStage(t *testing.T) {
 	a := newArtifact(t, nil)
 	a.expectVersion(&encodedVersion{Dir: a.dir}, "bmV3", true)

@@ -122,14 +122,6 @@ func (w *Watch) NoteBuilt(c Cache, key string) {
 	}
 }
 
-// Affects reports whether the change of one of some files matters to the texts of a step that was built from them.
-func (w *Watch) Affects(paths, texts []string) bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.refresh(0)
-	return slices.ContainsFunc(paths, func(name string) bool { return w.files[name] != nil && w.files[name].affects(texts) })
-}
-
 // HasLost reports whether the texts of a step have the old content of any file, and not its new one.
 func (w *Watch) HasLost(texts []string) bool {
 	w.mu.Lock()
@@ -190,8 +182,8 @@ func (w *Watch) Judge(c Cache, key string, texts []string) (worst Verdict, stale
 	if !complete && !c.Preset {
 		worst, stale = Unknown, w.outdating(texts, c.StagesBefore)
 	}
-	if slices.ContainsFunc(c.Paths, func(name string) bool { return Quotes(texts, w.files[name].latest.text) }) {
-		key = "" // it uses that one of the cache's files, so only old content counts against it
+	if slices.ContainsFunc(c.Paths, func(name string) bool { return w.files[name].latest.isAmong(texts) }) {
+		key = "" // it sends that one of the cache's files, so only old content counts against it
 	}
 	for _, name := range c.Paths {
 		verdict := w.files[name].judge(c, key, texts)
@@ -208,11 +200,6 @@ func (w *Watch) Judge(c Cache, key string, texts []string) (worst Verdict, stale
 
 func (f *watched) changed() bool { return f.latest.sum != f.first.sum }
 
-// affects is for a step that was built from the old file. It may use only a part that is still the same.
-func (f *watched) affects(texts []string) bool {
-	return f.changed() && (!f.first.sharesPart(f.latest) || f.first.leavesTrace(f.latest, texts))
-}
-
 func (f *watched) isIrregular() bool { return f.latest.sum == "" && !f.latest.missing }
 
 func (f *watched) hasNew(texts []string) bool {
@@ -228,7 +215,7 @@ func (f *watched) judge(c Cache, key string, texts []string) Verdict {
 	}
 	hasOld, hasNew := containsAny(texts, f.lost) || f.first.isAmong(texts), f.hasNew(texts)
 	sum, seen := f.builtWith[key]
-	outdated := !hasOld && seen && sum != f.latest.sum && f.affects(texts)
+	outdated := seen && sum != f.latest.sum // a digest looks like a use of an unchanged part
 	switch {
 	case !hasOld && (hasNew || c.Preset):
 		return Current

@@ -1,6 +1,7 @@
 package cachedfile
 
 import (
+	"crypto/md5"
 	"crypto/sha256"
 	"fmt"
 	"os"
@@ -90,9 +91,10 @@ func TestJudgeAStepThatHidesItsContent(t *testing.T) {
 		w.NoteBuilt(cache, "built with "+text)
 	}
 	for step, want := range map[[2]string]Verdict{
-		{"built with old", "b2xk"}:     Stale,
-		{"built with new", "bmV3"}:     Unknown,
-		{"built with old", "constant"}: Unknown,
+		{"built with old", "b2xk"}:          Stale,
+		{"built with old", "constant b2xk"}: Stale,
+		{"built with new", "bmV3"}:          Unknown,
+		{"built with old", "constant"}:      Unknown,
 	} {
 		if got, _ := w.Judge(cache, step[0], step[1:]); got != want {
 			t.Errorf("got %d for %q, want %d", got, step, want)
@@ -105,16 +107,9 @@ func TestJudgeAFileThatChangesInPart(t *testing.T) {
 		old, now, step string
 		want           Verdict
 	}{
-		"unchanged part":   {`{"name": "shop", "v": "1.2.3"}`, `{"name": "shop", "v": "1.2.4"}`, "name=shop", Unknown},
-		"derived from it":  {"shop 1.2.3", "shop 1.2.4", "SHOP", Unknown},
-		"major version":    {"1.2.3", "1.2.4", "v1", Unknown},
-		"digit by chance":  {"shop 1", "shop 2", "start shop; sleep 1", Unknown},
-		"changed word":     {"shop blue", "shop green", "color=blue", Stale},
-		"changed number":   {"shop 1", "shop 2", "1", Stale},
-		"changed line":     {"app=shop\nn=1", "app=shop\nn=2", "start n=1", Stale},
-		"shorter list":     {"alice\nbob", "alice\nbob\ncarol", "alice,bob", Stale},
-		"base64":           {"1.2.3\n", "1.2.4\n", "v: MS4yLjMK", Stale},
-		"hex":              {"1.2.3", "1.2.4", "312e322e33", Stale},
+		"unchanged part":   {"shop 1.2.3", "shop 1.2.4", "name=shop", Stale},
+		"digest":           {"shop 1", "shop 2", fmt.Sprintf("%x", md5.Sum([]byte("shop 1"))), Stale},
+		"new content":      {"shop 1.2.3", "shop 1.2.4", "v=1.2.4", Current},
 		"nothing to start": {missing, "shop", "", Stale},
 	} {
 		t.Run(name, func(t *testing.T) {

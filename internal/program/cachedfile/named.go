@@ -106,11 +106,6 @@ func (c Content) Known() bool { return c != Content{} && c.of.Value().sum != "" 
 // Text returns a known content without the white space around it.
 func (c Content) Text() string { return c.of.Value().text }
 
-// LeavesTrace reports whether some texts that come from a known content have what a later one has lost.
-func (c Content) LeavesTrace(later Content, texts []string) bool {
-	return c.of.Value().leavesTrace(later.of.Value(), texts)
-}
-
 // Quotes reports whether one of some texts has another, other than within a longer word or number.
 func Quotes(texts []string, other string) bool {
 	v := version{text: strings.TrimSpace(other)}

@@ -2,8 +2,6 @@ package cachedfile
 
 import (
 	"crypto/sha256"
-	"encoding/base64"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
@@ -82,56 +80,6 @@ func (v version) marks(other version) (all []string) {
 		seen[word] = true
 	}
 	return all
-}
-
-// leavesTrace reports whether some texts have what a later version has lost. It takes weaker signs than
-// [version.marks], so the texts must be known to come from the file.
-func (v version) leavesTrace(later version, texts []string) bool {
-	if v.sum == later.sum {
-		return false
-	}
-	quoted := func(part string) bool { return Quotes(texts, part) }
-	if containsAny(texts, v.marks(later)) || slices.ContainsFunc(v.encodings(), quoted) {
-		return true
-	}
-	old, now := strings.FieldsFunc(v.text, separates), strings.FieldsFunc(later.text, separates)
-	lostLines := without(strings.Split(v.text, "\n"), strings.Split(later.text, "\n"))
-	lostWords := without(old, append(now, "true", "false")) // most steps have those
-	if slices.ContainsFunc(slices.Concat(lostLines, lostWords), quoted) {
-		return true
-	}
-	lacks := func(word string) bool { return !containsAny(texts, []string{word}) }
-	onlyGrew := len(old) > 0 && len(without(old, now)) == 0
-	return onlyGrew && !slices.ContainsFunc(old[:min(len(old), maxMarks)], lacks) && slices.ContainsFunc(without(now, old), lacks)
-}
-
-func (v version) encodings() (all []string) {
-	for _, text := range []string{v.text, v.text + "\n"} {
-		all = append(all, base64.StdEncoding.EncodeToString([]byte(text)), hex.EncodeToString([]byte(text)))
-	}
-	return all
-}
-
-// sharesPart reports whether a step could use something that both versions have, such as a major version.
-func (v version) sharesPart(other version) bool {
-	between := func(r rune) bool { return !isAlphanumeric(r) }
-	parts := setOf(strings.FieldsFunc(other.text, between))
-	return utf8.ValidString(v.text) && slices.ContainsFunc(strings.FieldsFunc(v.text, between), func(part string) bool { return parts[part] })
-}
-
-// without returns only the first ones, since each takes a search of a step.
-func without(texts, others []string) []string {
-	known := setOf(others)
-	rest := slices.DeleteFunc(slices.Clone(texts), func(text string) bool { return known[text] })
-	return rest[:min(len(rest), maxMarks)]
-}
-
-func setOf(texts []string) map[string]bool {
-	set := map[string]bool{}
-	for _, text := range texts {
-		set[text] = true
-	}
-	return set
 }
 
 func (v version) isAmong(texts []string) bool {
