@@ -18,6 +18,7 @@ func TestGoRoleWhoseCommandPrintsAnOldFile(t *testing.T) {
 		piped("sed -n 1p built"),
 		piped("awk NF built"),
 		piped("uniq built"),
+		piped("echo built | xargs cat"),
 		piped("cat built | tee copy"),
 		piped("echo ' ~ lookup('file', 'built') ~ '"),
 		piped("expr ' ~ lookup('file', 'built') ~ '"),
@@ -128,7 +129,7 @@ func TestGoRoleWhoseCommandDoesNotHideAnOldFile(t *testing.T) {
 }
 
 func TestGoRoleWhoseCommandsReuseATemporaryFile(t *testing.T) {
-	for _, write := range []string{">tmp", "| tee tmp >/dev/null"} {
+	for _, write := range []string{">tmp", "| dd of=tmp status=none"} {
 		t.Run(write, func(t *testing.T) {
 			l := newShipperLab(t, func(s shipper) { s.Do(s.run("touch started"), s.ship(s.state.Name)) }, "a", "b")
 			l.apply(l.play(withAppName(piped("echo ' ~ inventory_hostname ~ ' "+write) + " ~ " + piped("cat tmp"))))
@@ -161,7 +162,7 @@ func TestGoRoleWhoseCommandFailsWithTheNewFile(t *testing.T) {
 
 func TestGoRoleWhoseCommandIsAScript(t *testing.T) {
 	play := withAppName(piped("sh bin/version.sh"))
-	for _, script := range []string{"cat built", `cat "$(dirname "$0")/../built"`} {
+	for _, script := range []string{"cat built", `cat "$(dirname "$0")/../built"`, "top=.; cat $top/built"} {
 		t.Run(script, func(t *testing.T) {
 			l := newShipperLab(t, buildAndShipName, "a")
 			l.write("bin/version.sh", script)

@@ -55,7 +55,7 @@ func TestGoRoleDerivesAValueFromACommand(t *testing.T) {
 		piped("expr ' ~ lookup('file', 'built') ~ '") + " | hash",
 	} {
 		t.Run(expression, func(t *testing.T) {
-			l := newShipperLab(t, buildAndShipName, "a")
+			l := newShipperLab(t, delegateAndShipName, "a")
 			l.write("hidden.sh", "echo BUILT | tr A-Z a-z | xargs cat")
 			l.fails("out of date", l.play(withAppName(expression)))
 			l.expect(l.read("a/app"), "")
@@ -72,19 +72,10 @@ func TestGoRoleDerivesAValueFromACommand(t *testing.T) {
 		}, "a")
 		l.refusesOldFile(withAppName(piped("cat count") + " ~ ' ' ~ " + piped("cat built")))
 	})
-	t.Run("whose file another host makes", func(t *testing.T) {
-		l := newShipperLab(t, func(s shipper) {
-			playbook.Task(s.Host, "{shell: echo new >"+s.dir+"/built, run_once: true}")
-			s.Do(s.ship(s.state.Name))
-		}, "a", "b")
-		l.write("hidden.sh", "echo BUILT | tr A-Z a-z | xargs cat")
-		l.fails("out of date", l.play(withAppName(piped("sh hidden.sh"))))
-		l.expect(l.read("a/app")+l.read("b/app"), "")
-	})
 	t.Run("before its last step", func(t *testing.T) {
 		l := newShipperLab(t, func(s shipper) { s.Do(s.ship(s.state.Name)) }, "a")
 		l.write("hidden.sh", "echo BUILT | tr A-Z a-z | xargs cat")
-		l.ships(withAppName(piped("sh hidden.sh")), "old", false)
+		l.ships(withAppName(piped("sh hidden.sh")), "old", true)
 	})
 }
 
@@ -236,7 +227,7 @@ func TestGoRoleDerivesItsFirstSteps(t *testing.T) {
 	}
 	t.Run("from a command", func(t *testing.T) {
 		l := newShipperLab(t, func(s shipper) {
-			s.Do(s.run("touch app.conf"))
+			s.delegate("touch app.conf")
 			for path := range strings.FieldsSeq(s.state.Name) {
 				s.Do(s.ship(path))
 			}

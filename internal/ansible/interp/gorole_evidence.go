@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
@@ -42,6 +44,35 @@ func (r *builtRole) noteWriter(w *walker, t *project.Task, s *goStep, view *vars
 	next.files = next.namedFiles()
 	w.run.cached.Add(next.files)
 	r.writers = append(r.writers, next)
+}
+
+// buildSteps follows the scripts that a role delegates to the control node. One host may run them for all.
+type buildSteps struct {
+	passed []*goStep // those with [fileUse.builds] that this host has run or skipped
+	starts *sync.Map // shared by all hosts
+}
+
+func (b buildSteps) noteStart(s *goStep) { b.starts.Store(s.of.built.placeOf(s.Step), time.Now()) }
+
+// passBuild follows a step with [fileUse.builds], and reports whether that may have changed the control node.
+func (r *builtRole) passBuild(s *goStep, o *outcome, changed bool) bool {
+	byLeader, _ := o.result.Get("changed") // of run_once
+	if !changed && byLeader != true && !o.skipped {
+		return false
+	}
+	if changed && r.lastWriter().goStep == s && len(r.madeFiles()) > 0 {
+		r.builds.noteStart(s) // any connection has led to this machine, and not to a container
+	}
+	r.builds.passed = append(r.builds.passed, s)
+	return r.hasBuiltSince(len(r.builds.passed) - 1)
+}
+
+// hasBuiltSince reports whether a host has begun one of the passed build steps, apart from the first n.
+func (r *builtRole) hasBuiltSince(n int) bool {
+	return slices.ContainsFunc(r.builds.passed[n:], func(s *goStep) bool {
+		start, started := r.builds.starts.Load(s.of.built.placeOf(s.Step))
+		return started && start.(time.Time).After(r.at)
+	})
 }
 
 // namesOf returns the texts in which the task of a step may name the files that it writes.

@@ -27,6 +27,7 @@ type builtSteps struct {
 	role    *builtRole
 	branch  *takenBranch // nil for those of the role
 	sampled bool         // it may use a value of an earlier branch, which a new build cannot repeat
+	passed  int          // the length of [buildSteps.passed] as of the branch
 
 	// If a new build would repeat a side effect of a branch, it is only made for a typed task that follows a script,
 	// or by [builtSteps.compareDespiteEffects].
@@ -73,6 +74,7 @@ type builtRole struct {
 
 	reads   map[string]filestamp.Stamp // see [GoWork.ReadPaths]; only for a branch with side effects
 	writers []writer
+	builds  buildSteps
 
 	conceal func(string)
 	missed  stepList // see gorole_missed.go
@@ -83,6 +85,7 @@ type builtRole struct {
 	changes   int             // how often local files may have changed
 	scripts   int             // how often one of its own steps with [fileUse.anyFile] was the cause
 	creations int             // how often a typed one that has only made new files was
+	cleanedAt int             // changes as of the last step that writes no content
 	awaited   *goStep         // a delegated step that it has skipped, and another host may be running; may be nil
 	counts    map[string]bool // the words that a new build has because the role rewrites a file from its content
 }
@@ -106,7 +109,8 @@ func (t *takenBranch) expand(work *GoWork, branch *program.Branch, r program.Res
 }
 
 func (b *builtSteps) rewind(a Arrival) {
-	b.answers = vars.Renewal{Changes: b.role.changes, Kept: b.role.kept}
+	r := b.role
+	b.answers = vars.Renewal{Changes: r.changes, Kept: r.kept, Scripted: r.hasBuiltSince(b.passed), Cleaned: r.cleanedAt == r.changes}
 	a.frozen.Rewind(&b.answers)
 }
 
@@ -135,7 +139,7 @@ func (c *call) watchRole(work *GoWork, first Arrival, seen int64) *builtSteps {
 	}
 	role := &builtRole{
 		at: time.Now(), seen: seen, counts: map[string]bool{}, kept: map[string]bool{}, conceal: c.run.conceal,
-		scope: c.scope, arrival: c.repeatedArrival(first), follow: func() {},
+		scope: c.scope, arrival: c.repeatedArrival(first), follow: func() {}, builds: buildSteps{starts: &c.run.buildStarts},
 	}
 	role.again = func() (*GoWork, error) {
 		role.own.rewind(first)
@@ -176,7 +180,7 @@ func (c *call) watchBranch(code *goStep, r program.Result, first Arrival, steps 
 	b.sampled = slices.ContainsFunc(role.taken, func(t *takenBranch) bool { return t.step.Branch.Source.Samples })
 	role.taken = append(role.taken, b.branch)
 	b.hasEffects = slices.ContainsFunc(role.taken, func(t *takenBranch) bool { return hasEffects(t.step.Branch) })
-	b.calledAt = role.changes
+	b.calledAt, b.passed = role.changes, len(role.builds.passed)
 	b.watchCaches(c.walker)
 	return b
 }
@@ -231,7 +235,8 @@ func followLocalFiles(w *walker, t *project.Task, sc *scope, o *outcome) {
 		role.noteWriter(w, t, steps[0], trialView(w, sc, nil))
 	}
 	moved := role.noteCount(w.countLocalChanges())
-	if changed && use.fetches {
+	built := use.builds && role.passBuild(steps[0], o, changed)
+	if changed && use.fetches || built && !moved && role.changes > 0 { // it may have seen the change before the step
 		role.changes++
 	} else if !moved {
 		return
@@ -239,16 +244,14 @@ func followLocalFiles(w *walker, t *project.Task, sc *scope, o *outcome) {
 	if !o.skipped {
 		role.awaited = nil
 	}
+	if !use.writes {
+		role.cleanedAt = role.changes
+	}
 	if changed && use.anyFile {
 		role.scripts++
 	}
-	if last := role.lastWriter(); changed && last.goStep == steps[0] {
-		if len(role.madeFiles()) > 0 { // so any connection has led to this machine, and not to a container
-			w.run.vars.NoteLocalWriter()
-		}
-		if !use.anyFile && len(last.files) == 0 {
-			role.creations++
-		}
+	if last := role.lastWriter(); changed && last.goStep == steps[0] && !use.anyFile && len(last.files) == 0 {
+		role.creations++
 	}
 	task := endedTask{use: use, changed: changed, skipped: o.skipped}
 	role.follow = func() { task.compare(w, steps) }
@@ -362,8 +365,8 @@ func checkLocalFiles(c *call) error {
 	if use.writes && (mayBeHere || use.fetches) {
 		b.role.noteWriter(c.walker, c.task, code, trialView(c.walker, c.scope, c.locals))
 	}
-	if use.writes && (local || use.fetches) {
-		defer c.run.vars.NoteLocalWriter() // before the change, which another host may see first
+	if use.builds && local {
+		b.role.builds.noteStart(code) // before the change, which another host may see first
 	}
 	if local || b.role.changes > 0 {
 		usesMore := b.noteIndirectUses(c, code.Step)

@@ -20,6 +20,7 @@ import (
 type fileUse struct {
 	writes, sends bool // see package localuse
 	anyFile       bool // it is delegated, in YAML or a script, as a step that builds something is
+	builds        bool // it is a delegated script that may write
 	fetches       bool // it copies files from a host
 	oneFile       bool // it is a script that only prints to a file
 }
@@ -27,11 +28,12 @@ type fileUse struct {
 var printsToFile = lazyregexp.New(`^(echo|expr|printf) [^;&|<>$\x60\n]*> *[^;&|<>$\x60\n]+\n?$`)
 
 func fileUseOf(w *walker, t *project.Task, sc *scope) fileUse {
-	s := sc.steps[len(sc.steps)-1]
+	s, delegated := sc.steps[len(sc.steps)-1], sc.keywords.DelegateTo != nil
 	if s.Kind == program.Task {
 		e, _ := effect.Of(s.Task, "")
 		script := slices.ContainsFunc(e.Alters, func(r effect.Resource) bool { return r.Kind == effect.Anything })
-		return fileUse{writes: localuse.MayWrite(s.Task), sends: localuse.SendsFile(s.Task), anyFile: script || sc.keywords.DelegateTo != nil}
+		writes := localuse.MayWrite(s.Task)
+		return fileUse{writes: writes, sends: localuse.SendsFile(s.Task), anyFile: script || delegated, builds: script && delegated && writes}
 	}
 	use := fileUse{anyFile: true, fetches: fetches(t)}
 	switch m := w.run.modules[t.Module]; {
@@ -43,6 +45,7 @@ func fileUseOf(w *walker, t *project.Task, sc *scope) fileUse {
 		use.writes = true
 		use.sends = writtenArgument(t, "content") != "" // a module reads its src late
 	}
+	use.builds = delegated && use.writes && (w.run.modules[t.Module].Command || t.Module == "script")
 	use.sends = use.sends && !sc.handler // a role cannot clean up after its handlers
 	return use
 }

@@ -28,8 +28,12 @@ func (b *builtSteps) noteMissed(changer *program.Step) {
 	for s := range program.Walk(b.steps...) {
 		known = append(known, b.placeOf(s))
 	}
+	var changedAt value.Place
+	if changer != nil {
+		changedAt = b.placeOf(changer)
+	}
 	steps := withoutRescues(b.latest.steps)
-	at := slices.IndexFunc(steps, func(s *program.Step) bool { return changer != nil && b.latest.placeOf(s) == b.placeOf(changer) })
+	at := slices.IndexFunc(steps, func(s *program.Step) bool { return changer != nil && b.latest.placeOf(s) == changedAt })
 	later := steps[at+1:]
 	made := b.role.madeFiles()
 	missed := slices.DeleteFunc(slices.Clone(steps), func(s *program.Step) bool {
@@ -37,7 +41,7 @@ func (b *builtSteps) noteMissed(changer *program.Step) {
 		switch {
 		case s.Kind != program.Task && s.Kind != program.Stream || slices.Contains(known, place):
 			return true
-		case follows && inEmptyLoop(place, known):
+		case follows && inEmptyLoop(place, changedAt, known):
 			return false
 		case b.branch != nil || b.latest.size() <= b.size() || !b.latest.alwaysSendsFile(s):
 			return true

@@ -95,6 +95,7 @@ type Run struct {
 	assigned    assignmentIndex
 	reads       inputs.Reads     // for a saved plan
 	cached      cachedfile.Watch // for Go roles
+	buildStarts sync.Map         // when a host last began a build step of one, by its place
 
 	// Likewise, in check mode:
 	localPending, hostsPending atomic.Bool // a change of the control node, or of the inventory, is only planned

@@ -42,8 +42,8 @@ type (
 		err     error
 		reads   []pluginRead         // of a filter or a test
 		stamps  map[string]fileState // of the files that a command names
-		writers int64                // see [Run.NoteLocalWriter]
 		changes int                  // for a renewed one, see [Renewal]
+		cleaned bool                 // the command fails since its files have been removed
 		renewed *frozenAnswer        // after those files have changed; may be nil
 	}
 )
@@ -77,8 +77,10 @@ func (f *Frozen) Rewind(r *Renewal) {
 
 // Renewal follows the answers of commands through one repetition.
 type Renewal struct {
-	Changes int             // how often local files may have changed; at 0, all answers stand
-	Kept    map[string]bool // the calls whose first answers stand anyway
+	Changes  int             // how often local files may have changed; at 0, all answers stand
+	Kept     map[string]bool // the calls whose first answers stand anyway
+	Scripted bool            // since the first answers, the role has delegated a script to the control node
+	Cleaned  bool            // the last change has only removed files
 
 	Renewed  []string // the calls that have got new answers
 	Doubt    error    // an answer may be out of date, and hrun cannot get a new one
@@ -109,6 +111,11 @@ func (f *Frozen) answer(call string, repeats bool, inputs *pluginInputs, evaluat
 	a.value, a.err = evaluate()
 	a.reads = inputs.reads
 	return a.value, a.err
+}
+
+// draw gives a repetition the times and random values of the first evaluation, and so the same terms for its lookups.
+func (f *Frozen) draw(call string, repeats bool, compute func() (any, error)) (any, error) {
+	return f.answer(call, repeats, &pluginInputs{}, compute)
 }
 
 // nextAnswer returns nil if there was no such call.

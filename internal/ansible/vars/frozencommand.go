@@ -1,6 +1,7 @@
 package vars
 
 import (
+	"cmp"
 	"fmt"
 	"io/fs"
 	"os"
@@ -96,9 +97,6 @@ func ignoresFiles(command string) bool {
 	return lookup.Varies("pipe", []any{start}) || asksElsewhere().MatchString(start)
 }
 
-// NoteLocalWriter says that a step of a Go role may write any file on the control node.
-func (r *Run) NoteLocalWriter() { r.writers.Add(1) }
-
 // modeOf returns [fs.ModeIrregular] for a path that is missing or the kernel's.
 func modeOf(path string) fs.FileMode {
 	info, err := os.Stat(path)
@@ -142,7 +140,7 @@ func runAndFreeze(v *View, q request, key string, run func() ([]any, error)) ([]
 	in := inputsOf(v, q)
 	stamps := in.stamps()
 	found, err := run()
-	a := &frozenAnswer{value: found, err: err, stamps: stamps, writers: v.run.writers.Load()}
+	a := &frozenAnswer{value: found, err: err, stamps: stamps}
 	if !in.repeatable {
 		after := inputsOf(v, q)
 		for _, path := range slices.Concat(in.files, after.files) {
@@ -183,8 +181,7 @@ func frozenLookup(v *View, q request, key string) ([]any, error) {
 		warnOfFirstAnswer(v, q)
 	case in.repeatable && (len(bySteps) > 0 || in.hidden):
 		if a.renewed == nil || len(in.changedSince(a.renewed.stamps)) > 0 || in.hidden && a.renewed.changes != r.Changes {
-			a.renewed = &frozenAnswer{stamps: in.stamps(), changes: r.Changes}
-			a.renewed.value, a.renewed.err = lookup.Run(&surroundings{View: v}, q.plugin, q.terms, q.options)
+			a.renew(v, q, in)
 		}
 		fallthrough
 	case a.renewed != nil: // its file may be gone by now
@@ -203,10 +200,23 @@ func frozenLookup(v *View, q request, key string) ([]any, error) {
 			return []any{now.Text()}, nil
 		}
 		r.doubt(q, a, "names a local file that has changed, and may have effects if it runs again")
-	case in.hidden && a.writers != v.run.writers.Load():
-		r.doubt(q, a, "may read a local file that the run has written, and may have effects if it runs again")
+	case in.hidden && r.Scripted:
+		r.doubt(q, a, "may read a local file that a script of the role has written, and may have effects if it runs again")
+	case in.hidden:
+		warnOfFirstAnswer(v, q)
 	}
 	return a.value.([]any), a.err
+}
+
+// renew runs a command again. A cleanup does not outdate its last answer.
+func (a *frozenAnswer) renew(v *View, q request, in commandInputs) {
+	r, last := v.root.scope.Frozen.renewal, cmp.Or(a.renewed, a)
+	next := &frozenAnswer{stamps: in.stamps(), changes: r.Changes}
+	next.value, next.err = lookup.Run(&surroundings{View: v}, q.plugin, q.terms, q.options)
+	if next.err != nil && (r.Cleaned || last.cleaned) && len(in.changedSince(last.stamps)) == 0 {
+		next.value, next.err, next.cleaned = last.value, last.err, true
+	}
+	a.renewed = next
 }
 
 func (a *frozenAnswer) texts() (texts []string) {

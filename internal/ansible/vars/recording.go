@@ -24,13 +24,23 @@ func (v *View) recorder() func(string, func() (any, error)) (any, error) {
 	return func(name string, compute func() (any, error)) (any, error) { return record(name, false, compute) }
 }
 
-// volatiles returns what records the clock and the random values of a template, for a worker or for a
-// plan, or nil.
+// volatiles returns what records the clock and the random values of a template, for a worker, a plan
+// or a [Frozen], or nil.
 func (v *View) volatiles(at value.Place) func(string, func() (any, error)) (any, error) {
 	if record := v.recorder(); record != nil {
 		return record
 	}
-	return v.repeater(at)
+	if !v.freezesVolatiles() {
+		return v.repeater(at)
+	}
+	return func(name string, compute func() (any, error)) (any, error) {
+		return v.root.scope.Frozen.draw(fmt.Sprint(at, " draws ", name), v.ahead, compute)
+	}
+}
+
+func (v *View) freezesVolatiles() bool {
+	scope := &v.root.scope
+	return scope.Frozen != nil && scope.Record == nil && scope.Repeat == nil
 }
 
 // unrecorded returns a view in which to compute a value that is recorded as a whole. A replay

@@ -85,7 +85,6 @@ type Run struct {
 
 	states    table[string, State]
 	written   table[string, bool] // the files that the lookups of Go roles have written
-	writers   atomic.Int64        // see [Run.NoteLocalWriter]
 	warned    table[string, bool]
 	decrypted table[string, bool]            // the text of each !vault value that has been read
 	marks     table[string, *atomic.Uint32]  // see [Run.Mark]

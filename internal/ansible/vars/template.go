@@ -82,7 +82,7 @@ func (v *View) environment(at value.Place) jinja.Environment {
 		Varies:   v.varies,
 		Record:   v.volatiles(at),
 
-		RecordsInputs: v.root.scope.Repeat != nil,
+		RecordsInputs: v.root.scope.Repeat != nil || v.freezesVolatiles(),
 		NoSuggestions: v.run.analysis != nil, // it meets many names that are not defined yet
 	}
 }

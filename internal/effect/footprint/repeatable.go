@@ -24,7 +24,7 @@ var (
 
 	awkActs = lazyregexp.New(`[>|@]|system|getline|rand|time|PROCINFO|ARGV`)
 
-	harmlessOption = lazyregexp.New(`^(sed -[nEr]+|awk -F.+|sort -[bfghnruV]+|base64 -(d|w\d*)|date -(u|u?r|I\w*)|git .*)$`)
+	harmlessOption = lazyregexp.New(`^(sed -[nEr]+|awk -F.+|sort -[bfghnruV]+|base64 -(d|w\d*)|date -(u|u?r|I\w*)|set -[euo]+|git .*)$`)
 
 	// gitReads matches the arguments with which git only prints something about a commit.
 	gitReads = lazyregexp.New(`^(-C \S+ )?((describe|ls-files|rev-parse)( .*)?|branch --show-current|config (--get )?\w+\.\S+|` +
@@ -77,7 +77,12 @@ func onlyReads(call *syntax.CallExpr) bool {
 	case "base64", "sort":
 		return true
 	case "git":
+		for i, arg := range args {
+			args[i] = strings.ReplaceAll(arg, " ", "_") // so that it remains one word
+		}
 		return gitReads().MatchString(strings.Join(args, " "))
+	case "set":
+		return len(args) > 0 && (len(operands) == 0 || slices.Equal(operands, []string{"pipefail"}))
 	case "sed":
 		return len(operands) > 0 && sedPrints().MatchString(operands[0])
 	case "awk":
