@@ -46,7 +46,7 @@ func (h *Host) Handler(name string, do tasks.Action) *Handler {
 	}
 	hd := &Handler{Name: name, Action: do}
 	d := declaration{handler: hd, caller: program.PlaceFor(h, program.CallSite())}
-	if _, is := do.(program.Interpreted); is {
+	if _, is := do.(program.YAMLAction); is {
 		d.inYAML = program.UserSite()
 	}
 	h.Handlers, h.declared = append(h.Handlers, hd), append(h.declared, d)

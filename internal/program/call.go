@@ -62,6 +62,12 @@ type Interpreted struct {
 	Source any    `digest:"-"` // as in [Call]
 }
 
+// YAMLAction is the action of a handler in YAML, in a recipe or in a Go role.
+type YAMLAction interface{ InYAML() }
+
+// InYAML implements [YAMLAction].
+func (Interpreted) InYAML() {}
+
 // Do fails, since no script can stand for the handler.
 func (Interpreted) Do() sh.Script { return "echo 'this handler needs the interpreter' >&2; exit 1" }
 

@@ -328,12 +328,24 @@ func (b *building) holdsFile(s *program.Step, unchanged map[string]bool) bool {
 	line, outline := s.Caller.Short(), program.OutlineOf(b.play.Context())
 	if s.Branch == nil {
 		return slices.ContainsFunc(outline.Steps(0), func(step stepid.Step) bool {
-			return step.Line == line && !step.Opaque && step.FileUse.InSource.ShowsRead()
+			return describes(step, s) && !step.Opaque && step.FileUse.InSource.ShowsRead()
 		})
 	}
 	return slices.ContainsFunc(outline.AfterFuncs(0), func(fn *program.AfterFunc) bool {
 		return fn.Line == line && fn.HoldsOtherFile(unchanged).ShowsRead()
 	})
+}
+
+// describes reports whether a step of the outline has the source of another. All tasks in YAML share a line.
+func describes(listed stepid.Step, s *program.Step) bool {
+	flow, inYAML := listed.FileUse.Task.(program.Flow)
+	switch {
+	case inYAML:
+		return s.Flow != nil && flow.Call == s.Flow.Call
+	case s.Kind == program.Handler:
+		return listed.Title == s.Marker.String()
+	}
+	return listed.Line == s.Caller.Short()
 }
 
 // noteCaller lets the run find the source of a role that has only tasks in YAML.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
+	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -42,6 +43,38 @@ func TestGoRoleDerivesAValueWithoutANewBuild(t *testing.T) {
 		}, "a")
 		l.fails("out of date", l.play("\nroles: [app]"))
 	})
+}
+
+func TestGoRoleDerivesAValueFromARemovedFile(t *testing.T) {
+	for _, use := range []string{"before", "task in YAML", "handler in YAML", "typed handler"} {
+		t.Run(use, func(t *testing.T) {
+			l := newLab(t, "a")
+			dir, path := l.dir, l.write("built", "old")
+			l.goRole("roles/app", func(h *recipes.Host, _ *appState) error {
+				script := "touch " + dir + "/" + fingerprint(string(recipes.Must(os.ReadFile(path))))
+				if use == "before" {
+					playbook.Task(h, "command: "+script)
+				}
+				build := h.Task(command.Run{Name: "build", Script: "echo new >built; mv built sent", Directory: dir})
+				build.Notify(playbook.Handler(h, "{name: announce, command: uname}"))
+				playbook.Task(h, "command: uname")
+				switch use {
+				case "task in YAML":
+					playbook.Task(h, "command: "+script)
+				case "handler in YAML":
+					build.Notify(playbook.Handler(h, "name: mark\ncommand: "+script))
+				case "typed handler":
+					build.Notify(h.Handler("mark", command.Action{Script: sh.Script(script)}))
+				}
+				return nil
+			})
+			if use == "before" {
+				l.apply(l.play("\nroles: [app]"))
+			} else {
+				l.fails("out of date", l.play("\nroles: [app]"))
+			}
+		})
+	}
 }
 
 func TestGoRoleDerivesAValueFromACommand(t *testing.T) {

@@ -71,6 +71,7 @@ type yamlHandler struct{ text string }
 
 func (yamlHandler) Do() sh.Script   { return program.PlaybookHandler{}.Do() }
 func (yamlHandler) Paid() sh.Script { return "" }
+func (yamlHandler) InYAML()         {}
 
 func (b *building) handler(h *recipes.Host, at source, values []vars.Struct) *recipes.Handler {
 	y, err := b.read(h, at)

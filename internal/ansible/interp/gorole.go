@@ -85,7 +85,7 @@ type GoWork struct {
 	Place  func(*program.Step) value.Place
 	Expand func(*program.Branch, program.Result, Arrival) (program.Expansion, error)
 
-	// HoldsFile reports whether the source shows that a branch or a typed task among Steps uses a local file which the role has read.
+	// HoldsFile reports whether the source shows that one of Steps or Handlers uses a local file which the role has read.
 	// For a branch, it ignores those of ReadPaths that are unchanged.
 	HoldsFile func(s *program.Step, unchanged map[string]bool) bool
 

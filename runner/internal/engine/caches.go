@@ -13,7 +13,7 @@ import (
 
 // caches follows the local files that a recipe reads in its first build only; see package cachedfile.
 //
-// Invariant: the run fails at its end if a step has the old content, or was built before all of the file changed,
+// Invariant: the run fails at its end if a step has the old content, or was built before the file changed,
 // although the recipe reads the file after the stage that changes it. Otherwise it may warn.
 type caches struct {
 	watch   cachedfile.Watch
