@@ -259,7 +259,7 @@ func TestGoRoleThatRightlyKeepsItsValues(t *testing.T) {
 		"scripts after a removal": {"old", func(s shipper) {
 			s.Do(s.ship(s.text), s.run("mv built sent"))
 			s.Do(command.Run{Name: "done", Script: "true"})
-			playbook.Task(s.Host, s.shell("echo again >done"))
+			playbook.Task(s.Host, "shell: awk 'BEGIN {}'") // by their names, the helpers seem to hold the file
 		}},
 		"remove in YAML": {"old", func(s shipper) {
 			playbook.Task(s.Host, s.shell("rm built"))

@@ -15,8 +15,8 @@ var (
 
 	wrapsWriter = lazyregexp.New(`^New(Encoder|Writer\w*)$`)
 
-	// storesNothing matches the calls that only print, lock, close or write a file.
-	storesNothing = lazyregexp.New(`^((Print|Log|Debug|Info|Warn|Error|Fatal)(f|ln|w|Attrs|Context)?|R?(Lock|Unlock)|Close|Done|Wait|WriteFile)$`)
+	// storesNothing matches the calls that only print, lock, close, write a file or add tasks.
+	storesNothing = lazyregexp.New(`^((Print|Log|Debug|Info|Warn|Error|Fatal)(f|ln|w|Attrs|Context)?|R?(Lock|Unlock)|Close|Do(Then)?|Done|Wait|WriteFile)$`)
 
 	fillsFirstArgument = lazyregexp.New(`^([cC]opy(N|Buffer)?|Execute(Template)?|Fprint(f|ln)?)$`)
 

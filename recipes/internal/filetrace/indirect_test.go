@@ -110,6 +110,7 @@ func TestValuesBesideAFile(t *testing.T) {
 		`v := map[string]string{}; show(v, string(raw))`,
 		`v := []Host{}; p.Stage("name", v, role(raw))`,
 		`v := slog.Default(); v.Info("read", "size", len(raw))`,
+		`v := wrapper{h}; v.Do(raw)`,
 		`var v sync.Once; v.Do(func() { use(raw) })`,
 		`var v strings.Builder; v.WriteString("text")`,
 		`a.mu.Lock(); v := &a.mu`,
