@@ -1,7 +1,6 @@
 package runner_test
 
 import (
-	"path/filepath"
 	"sync"
 	"testing"
 
@@ -61,30 +60,21 @@ func TestSourcelessScriptWithoutAFileSucceeds(t *testing.T) {
 	}
 }
 
-// sourcelessReport collects results in a field, and has a stage for each file that it builds.
-type sourcelessReport struct {
-	*artifact
-	versions map[string]string
-}
-
-func (r *sourcelessReport) Build(p *recipes.Play) error {
-	r.versions = map[string]string{}
-	p.AddError(r.onWeb(p, func(h *recipes.Host) {
-		collectWithoutSource(h, h.Task(command.Read{Name: "version", Script: "printf 1.2"}), r.versions)
-	}))
-	r.locally(p, "build", r.compile(""))
-	for range recipes.Must(filepath.Glob(r.dir + "/dist/*")) {
-		p.AddError(r.ship(p))
-	}
-	return nil
-}
-
-func TestSourcelessCollectorBeforeNewStages(t *testing.T) {
+func TestSourcelessResultsThatBuildPublishesAtItsEnd(t *testing.T) {
 	t.Parallel()
-	r := &sourcelessReport{artifact: newArtifact(t, nil)}
-	r.expectShipped(r.client.Apply(t.Context(), r))
-	if r.versions["web"] != "1.2" {
-		t.Errorf("collected %v", r.versions)
+	var published map[string]string
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		versions := map[string]string{}
+		p.AddError(a.onWeb(p, func(h *recipes.Host) {
+			collectWithoutSource(h, h.Task(command.Read{Name: "version", Script: "printf 1.2"}), versions)
+			h.Task(a.compile("")).On(recipes.ControlNode(p.Inventory))
+		}))
+		published = versions
+		return nil
+	})
+	_, err := a.client.Apply(t.Context(), a)
+	if err != nil || published["web"] != "1.2" {
+		t.Errorf("collected %v; error: %v", published, err)
 	}
 }
 

@@ -269,7 +269,7 @@ func TestLastLocalStageKeepsResultsThatCannotBeRestored(t *testing.T) {
 		})
 	})
 	result, err := a.client.Apply(t.Context(), a)
-	if err != nil || versions["web"] != "1.2" || len(result.Warnings) > 0 {
+	if err != nil || versions["web"] != "1.2" || !strings.Contains(fmt.Sprint(result.Warnings), "does not see the files") {
 		t.Errorf("collected %v; warnings: %q; error: %v", versions, result.Warnings, err)
 	}
 }

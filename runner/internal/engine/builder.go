@@ -105,9 +105,6 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 		play, reads, err = b.confirmReads(ctx, play)
 	}
 	if err == nil {
-		play, err = b.pauseAtEnd(ctx, play)
-	}
-	if err == nil {
 		play, err = b.pauseAhead(ctx, play)
 	}
 	if err != nil {

@@ -96,14 +96,12 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 			b.collected.take(b.last, len(b.done)) // a run that stops has not reported its last stage
 			b.checkStoppedStage(ctx)
 			b.endPauses()
-			b.finishAtEnd()
 			b.checkStanding(ctx)
 			b.noteWriteBacks(len(b.done))
 			err = b.stale
 		}
 	}
 	b.endPauses()
-	b.finishAtEnd()
 	b.dropAwaiting()
 	b.restoreAtEnd()
 	b.noteWriteBacks(math.MaxInt)

@@ -128,11 +128,10 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 	if c.newOnly && outline.MayReset && !c.mayHaveUnseenFiles() {
 		return false, nil
 	}
-	if c.newOnly {
-		complete := c.finishAtEnd()
-		if complete {
-			return false, nil
-		}
+	if c.newOnly && outline.LacksSource {
+		c.run.events.Warn(warning.LocalFile.Labelf("the recipe does not see the files that stage %s has made, since another build might reset "+
+			"what a function of After has collected; to use them, add a later stage even while they are missing", c.done[c.at].Name))
+		return false, nil
 	}
 	c.readBaseline()
 	c.listed = c.all.With(c.rest)

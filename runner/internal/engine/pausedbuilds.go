@@ -25,7 +25,6 @@ type pausedBuilds struct {
 	ofStage  *pausedBuild   // for the stages that follow the running one; may be nil
 	reserve  *pausedBuild   // in case those need a file that is missing after it, or a [reference]; may be nil
 	sample   *sideBuild     // a whole build from just before those two
-	atEnd    *pausedBuild   // see newstages.go; may be nil
 	awaiting []*pausedBuild // the reserves of earlier stages, until the files exist
 
 	obstacle string         // see [builder.obstacleToPause]
