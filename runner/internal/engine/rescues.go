@@ -61,12 +61,17 @@ func (l *lateCheck) checkRescues(ctx context.Context) {
 	}
 	oldWork := l.workOf(first.spare, sites, sameResults)
 	ran := l.workOfRun(sites)
+	// A rescue that only the new files add has no old values to lose.
 	maps.DeleteFunc(ran, func(at site, _ []stepid.Step) bool { return len(ownRescues(oldWork[at])) == 0 })
 	old, now := listOf(oldWork), listOf(ran)
 	changed := l.changedIn(ctx, old, now, nil, func(b *sideBuild) stepList { return listOf(l.workOf(b, sites, sameResults)) })
 	l.early.replaceRescues(first.replacedBy, changed, old, now)
+	l.refuseUntestableRescues(reached, sites, oldWork)
+}
 
-	repeated := l.workOf(l.late.spare, sites, sameResults)
+// refuseUntestableRescues fails the run for a function that may hold a file, and adds no work in any other call.
+func (l *lateCheck) refuseUntestableRescues(reached, testable map[site]bool, oldWork work) {
+	repeated := l.workOf(l.late.spare, testable, sameResults)
 	for _, fn := range l.called {
 		at := site{fn.Host, fn.Line}
 		untestable := reached[at] && len(oldWork[at])+len(repeated[at]) == 0
@@ -76,7 +81,7 @@ func (l *lateCheck) checkRescues(ctx context.Context) {
 		reads := l.probeForReads()
 		if fn.Source == nil && reads || fn.HoldsFile(reads) {
 			l.errAtEnd = cmp.Or(l.errAtEnd, fmt.Errorf("%s: a rescue of this function of After may have used a local file that stage %s has changed, "+
-				"and hrun cannot call the function again to test that; %s", fn.Line, first.replacedBy, rescueHint))
+				"and hrun cannot call the function again to test that; %s", fn.Line, l.restores.first.replacedBy, rescueHint))
 		}
 	}
 }
