@@ -61,6 +61,7 @@ func (f Filter) build(ctx context.Context, known Facts, inv *inventory.Inventory
 	program.OutlineOf(p.ctx).LocalTasks = p.localTasks
 	program.OutlineOf(p.ctx).Targets = p.targets
 	program.OutlineOf(p.ctx).ListsFiles = func() bool { return p.sourceHas(listing()) }
+	program.OutlineOf(p.ctx).HasSource = p.hasSource
 	program.OutlineOf(p.ctx).ListsDirectories = func() bool { return p.sourceHas(directoryListing()) }
 	program.OutlineOf(p.ctx).ListedAfter = p.listedAfter
 	program.OutlineOf(p.ctx).Caches = sync.OnceValue(p.caches)

@@ -262,6 +262,11 @@ func (p *Play) sourceFiles() []string {
 	return slices.Sorted(maps.Keys(files))
 }
 
+// hasSource implements [program.Outline.HasSource].
+func (p *Play) hasSource() bool {
+	return !slices.ContainsFunc(p.sourceFiles(), func(file string) bool { return len(p.readSource(file).own()) == 0 })
+}
+
 // sourceHas reports whether the package of some stage or step has a text.
 func (p *Play) sourceHas(pattern *regexp.Regexp) bool {
 	for _, file := range p.sourceFiles() {

@@ -134,3 +134,18 @@ func TestHiddenReadInAPureFunctionSucceeds(t *testing.T) {
 		a.expectShipped(a.client.Apply(t.Context(), a))
 	}
 }
+
+// It must not run in parallel, since the reads of other tests would count.
+func TestHiddenReadOfAnEmptyFileBeforeACleanupFails(t *testing.T) {
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		store := os.DirFS(a.dir).(fs.ReadFileFS)
+		text := recipes.Must(store.ReadFile("notes"))
+		return a.onWeb(p, func(h *recipes.Host) {
+			h.Do(command.Run{Name: "build", Script: "printf new >notes", Directory: a.dir})
+			h.Do(command.Run{Name: "use", Script: sh.Cmd("echo", string(text)) + " >out/app", Directory: a.dir})
+			h.Do(command.Run{Name: "clean", Script: "rm notes", Directory: a.dir})
+		})
+	})
+	a.write("notes", "")
+	_ = a.expectError("local file")
+}

@@ -29,6 +29,8 @@ type Outline struct {
 
 	ListsFiles func() bool // reports whether the source of its steps seems to read a directory, or a file that may list others
 
+	HasSource func() bool // reports whether that of all its steps was found
+
 	ListsDirectories func() bool // is like ListsFiles, but only for a directory
 
 	ListedAfter func(earlier, line string) bool // reports whether a line uses a directory that is listed after an earlier line
@@ -65,6 +67,7 @@ func OutlineOf(ctx context.Context) *Outline {
 			ListedAfter:      func(_, _ string) bool { return false },
 			Steps:            func(int) []stepid.Step { return nil },
 			Hides:            func() bool { return false },
+			HasSource:        func() bool { return false },
 			ListsFiles:       func() bool { return false },
 			ListsDirectories: func() bool { return false },
 			Caches:           func() []cachedfile.Cache { return nil },

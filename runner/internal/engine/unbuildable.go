@@ -76,10 +76,12 @@ func (c *comparison) inputWrites() []converge.LocalChange {
 
 // noteUncompared takes steps that have run after such a write.
 func (c *comparison) noteUncompared(steps []stepid.Step) {
+	// The counters miss an empty file and a listing. They decide only without source, where any step would count.
+	mayRead := c.late.reads || program.OutlineOf(c.last.Context()).HasSource()
 	steps = c.used(steps)
 	i := slices.IndexFunc(steps, func(s stepid.Step) bool {
 		task, _ := s.FileUse.Task.(tasks.Task)
-		return c.run.fleet.Selected(s.Host) && (maySend(s, c.late.reads) || c.run.fleet.OriginWasGone(task))
+		return c.run.fleet.Selected(s.Host) && (maySend(s, mayRead) || c.run.fleet.OriginWasGone(task))
 	})
 	if i >= 0 {
 		c.errAtEnd = cmp.Or(c.errAtEnd, fmt.Errorf("%s may be out of date: %w", steps[i].Describe(), c.uncompared))
