@@ -119,7 +119,7 @@ func TestGoRoleDerivesAValueFromALookupInPython(t *testing.T) {
 		"    def run(self, terms, variables=None, **options):\n        return [open(terms[0]).read().upper()]\n")
 	l.fails("out of date", l.play(withAppName("lookup('own', playbook_dir ~ '/built')")))
 	l.write("built", "old")
-	l.ships(withAppName("lookup('own', playbook_dir ~ '/count')"), "1", false)
+	l.ships(withAppName("lookup('own', playbook_dir ~ '/count')"), "1", true)
 }
 
 func TestGoRoleDerivesAValueFromGit(t *testing.T) {

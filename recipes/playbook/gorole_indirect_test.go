@@ -320,17 +320,6 @@ func TestGoRoleThatChangesThisMachineUnderAnotherName(t *testing.T) {
 	}).refusesOldFile("\nroles: [app]")
 }
 
-func TestGoRoleWarnsWithTheLineOfItsYAML(t *testing.T) {
-	l := newShipperLab(t, func(s shipper) {
-		s.Try(func(h *recipes.Host) error { h.Do(s.build()); return nil }).
-			Always(func(h *recipes.Host) error { playbook.Task(h, s.shell("echo "+s.text+" >a/app")); return nil })
-	}, "a")
-	l.ships("\nroles: [app]", "old", true)
-	if got := fmt.Sprint(l.warnings()); !strings.Contains(got, "gorole_indirect_test.go:") {
-		t.Errorf("the warnings are %q", got)
-	}
-}
-
 func TestGoRoleWhoseTasksHaveNoNames(t *testing.T) {
 	const play, build = "\nroles: [app]", "echo NEW | tr A-Z a-z >built"
 	t.Run("ship after the build", func(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -15,6 +16,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program/cachedfile"
 	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 // A new build alone cannot judge the steps of a Go role that has a cache or side effects. They are also compared
@@ -133,7 +135,7 @@ func (b *builtSteps) checkCaches(w *walker, s *goStep) error {
 		w.run.cached.Refresh([]cachedfile.Cache{cache}, 0)
 		verdict, files := w.run.cached.Judge(cache, b.cacheKey(s.Step), b.textsOf(b.stepList, s.Step))
 		byOthers := slices.ContainsFunc(files, func(path string) bool { return !b.role.countsWith(w, cache, path, s) })
-		if byOthers && !s.restores {
+		if byOthers && s.section != inRescue {
 			return fmt.Errorf("the task is out of date: %s", cache.Problem())
 		}
 		if verdict != cachedfile.Current {
@@ -194,9 +196,16 @@ func (b *builtSteps) readsFile() bool {
 // only if the branch may use a changed file.
 func (b *builtSteps) compareDespiteEffects(w *walker, s *goStep) {
 	role, before := b.role, b.suspect
+	if b.compared == role.changes {
+		return
+	}
 	scripted := s.Kind == program.Task && b.scripts != role.scripts
 	edited := role.changes-b.compared > role.creations-b.creations
-	if b.compared == role.changes || !scripted && !b.holdsFile() && !(edited && (b.readsFile() || role.probeForReads())) {
+	affected := scripted || b.holdsFile() || edited && b.readsFile()
+	if edited && !affected {
+		affected = role.probeForReads()
+	}
+	if !affected {
 		return
 	}
 	b.compare(w)
@@ -209,20 +218,33 @@ func (b *builtSteps) compareDespiteEffects(w *walker, s *goStep) {
 	for _, last := range slices.Backward(role.writers) {
 		if last.goStep != s && last.of.built == b {
 			b.noteMissed(last.Step)
-			own := b.values(b.counterparts(last.Step)).Within(b.suspect).Without(before)
-			if len(own) > 0 && b.differsByFile(w, last.Step) { // see [builtSteps.noteRewrite]
-				maps.Copy(role.counts, own.NewWords(b.values(b.stepList)))
-				if isTypedTask(last.Step) && localuse.WritesWholeFiles(last.Task) {
-					b.accept(b.suspect.Without(before))
-				}
-			}
+			b.noteRewriteDespiteEffects(w, last.Step, before)
 			return
 		}
 	}
 }
 
+// noteRewriteDespiteEffects is like [builtSteps.noteRewrite], for the last writer of such a branch.
+func (b *builtSteps) noteRewriteDespiteEffects(w *walker, s *program.Step, before stepid.Values) {
+	own := b.values(b.counterparts(s)).Within(b.suspect).Without(before)
+	if len(own) == 0 {
+		return
+	}
+	counts := b.differsByFile(w, s)
+	if !counts {
+		return
+	}
+	maps.Copy(b.role.counts, own.NewWords(b.values(b.stepList)))
+	if isTypedTask(s) && localuse.WritesWholeFiles(s.Task) {
+		b.accept(b.suspect.Without(before))
+	}
+}
+
 // differsByFile reports whether a step of such a branch differs in the latest build, and not because of its effects.
 func (b *builtSteps) differsByFile(w *walker, s *program.Step) bool {
+	if len(b.suspect) == 0 {
+		return false
+	}
 	now := b.values(b.counterparts(s))
 	if !b.exceedCounts(now.Within(b.suspect)) {
 		return false
@@ -241,6 +263,54 @@ func (b *builtSteps) hidesChange(s *program.Step) bool {
 	}
 	addedOnce := len(b.counterparts(s).steps) == 0
 	return (b.holdsFile() || addedOnce && b.readsFile()) && !b.isIn(b.replaySpare(), s)
+}
+
+// gainsWords is for a step of a branch that differs in each call, so that none of its values lasts. It reports
+// whether all new builds give it a word that it does not get from the old files.
+func (b *builtSteps) gainsWords(w *walker, s *program.Step) bool {
+	if b.branch == nil || b.latest.work == nil || b.isIn(b.latest, s) {
+		return false
+	}
+	now := b.counterparts(s)
+	gained := b.wordsOnLine(now, s)
+	explain := func(old stepList) {
+		had := b.wordsOnLine(old, s)
+		maps.DeleteFunc(gained, func(word string, _ bool) bool { return had[word] || b.role.counts[word] })
+	}
+	explain(b.stepList)
+	if len(gained) > 0 && !b.readsFile() {
+		explain(b.replaySpare())
+	}
+	for range stepid.Confirmations(w.ctx) {
+		if len(gained) == 0 {
+			return false
+		}
+		_, next, _ := b.difference() // a failed build confirms nothing
+		has := b.wordsOnLine(next, s)
+		if maps.Equal(has, b.wordsOnLine(b.latest, s)) { // its values can be compared
+			return false
+		}
+		maps.DeleteFunc(gained, func(word string, _ bool) bool { return !has[word] })
+	}
+	again := b.callAgain()
+	if !b.readsFile() {
+		explain(again)
+	}
+	return len(gained) > 0 && !b.isIn(again, s)
+}
+
+var lettersOrDigits = lazyregexp.New(`\pL+|\d+`)
+
+// wordsOnLine returns the words of those steps that share the line of another, apart from their times.
+func (b *builtSteps) wordsOnLine(l stepList, s *program.Step) map[string]bool {
+	words := map[string]bool{}
+	for _, other := range l.only(func(other *program.Step) bool { return l.placeOf(other) == b.placeOf(s) }).steps {
+		text := strings.Join(stepid.Of(b.dataOf(l.work, other)).Timeless().Texts, " ")
+		for _, word := range lettersOrDigits().FindAllString(text, -1) {
+			words[word] = true
+		}
+	}
+	return words
 }
 
 // isIn reports whether another build has a step, apart from its times.

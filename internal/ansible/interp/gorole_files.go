@@ -16,6 +16,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/internal/program/writeback"
+	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // A Go role reads local files when a host reaches it, and the run may then change them. So its code runs
@@ -41,6 +42,9 @@ type builtSteps struct {
 	buildErr error        // of the last one
 	untested bool         // a step may have written a file since latest
 	answers  vars.Renewal // of the last one
+
+	unlisted   *program.Step // the first that has written a file since the last complete build; may be nil
+	unlistedAt value.Place   // within that, if it is a branch
 
 	spare  stepList // see [builtSteps.replaySpare]
 	spared int      // [builtRole.changes] as of that
@@ -78,6 +82,7 @@ type builtRole struct {
 
 	conceal func(string)
 	missed  stepList // see gorole_missed.go
+	overdue []overdueStep
 
 	kept map[string]bool // the commands that it counts with; see [vars.Renewal]
 
@@ -256,6 +261,9 @@ func followLocalFiles(w *walker, t *project.Task, sc *scope, o *outcome) {
 	task := endedTask{use: use, changed: changed, skipped: o.skipped}
 	role.follow = func() { task.compare(w, steps) }
 	role.follow()
+	if use.writes {
+		role.dropRestored(w)
+	}
 }
 
 // endedTask is one after which the control node has changed.
@@ -269,6 +277,9 @@ func (t endedTask) compare(w *walker, steps []*goStep) {
 	use, changed, role := t.use, t.changed, steps[0].of.built.role
 	for _, s := range steps {
 		b := s.of.built
+		if use.writes && b.unlisted == nil {
+			b.unlisted, b.unlistedAt = s.Step, steps[0].of.built.placeOf(steps[0].Step)
+		}
 		if b.hasEffects {
 			continue
 		}
@@ -385,37 +396,62 @@ func checkLocalFiles(c *call) error {
 		awaited.of.built.noteRewrite(c.walker, awaited.Step, nil)
 		awaited.of.built.noteMissed(awaited.Step)
 	}
-	if b.outdates(c.walker, code) {
-		return b.refuse(c.walker, code, local)
+	sends := use.sends && (!local || c.scope.keywords.DelegateTo == nil)
+	scripted := b.isOutdatedByScript(c.walker, code)
+	err := errStaleFile
+	if !scripted {
+		err = checkStep(c.walker, steps, sends)
 	}
-	switch doubt := doubtOf(steps); {
-	case doubt == nil:
-	case code.restores:
-		warnOfOldFile(c.walker, code)
+	switch {
+	case err == nil:
+	case code.section == inBody, scripted && (!local || !b.writesBack(code)):
+		return b.refuse(code, local, err)
 	default:
-		return fmt.Errorf("the task may be out of date: %v", doubt)
+		c.notice(warning.LocalFile.Labelf("%s: this step may use a local file as it was before the role changed it", b.sourceLine(code.Step)))
+		if code.section == inAlways && use.writes && (!local || !b.writesBack(code)) {
+			b.role.overdue = append(b.role.overdue, overdueStep{steps, sends, err})
+		}
 	}
-	err := b.checkCaches(c.walker, code)
-	if err != nil {
-		return err
-	}
-	return checkUntested(c, steps, use, local)
-}
-
-// checkUntested returns an error if the call sends a file, and the role cannot be built again.
-func checkUntested(c *call, steps []*goStep, use fileUse, local bool) error {
-	staysHere := local && c.scope.keywords.DelegateTo != nil
 	for _, s := range steps {
-		around := s.of.built
-		if !around.hasEffects && (use.anyFile || !use.writes) { // there may be no new build after this step
+		if around := s.of.built; !around.hasEffects && (use.anyFile || !use.writes) { // there may be no new build after this step
 			around.confirm(c.walker)
 		}
-		if around.untested && !steps[0].restores && (use.sends && !staysHere || around.work.HoldsFile(s.Step, nil)) {
+	}
+	return nil
+}
+
+// checkStep takes the result of [watchedSteps], and whether the step sends a whole file to a host.
+func checkStep(w *walker, steps []*goStep, sends bool) error {
+	code, b := steps[0], steps[0].of.built
+	if b.outdates(w, code) {
+		return errStaleFile
+	}
+	if doubt := doubtOf(steps); doubt != nil {
+		return fmt.Errorf("the task may be out of date: %v", doubt)
+	}
+	for _, s := range steps {
+		if around := s.of.built; around.untested && code.section != inRescue && (sends || around.work.HoldsFile(s.Step, nil)) {
 			return fmt.Errorf("the task may be out of date: the role may have changed a local file, and cannot read its files again: %v; "+
 				"clean up in its last step, or after the role", around.buildErr)
 		}
 	}
-	return nil
+	return b.checkCaches(w, code)
+}
+
+// overdueStep has run in Always despite an error of [checkStep]. The role fails at its end, unless it restores the file.
+type overdueStep struct {
+	steps []*goStep
+	sends bool
+	err   error
+}
+
+// dropRestored follows a step that has written a local file.
+func (r *builtRole) dropRestored(w *walker) {
+	r.overdue = slices.DeleteFunc(r.overdue, func(o overdueStep) bool {
+		b := o.steps[0].of.built
+		b.compare(w)
+		return b.buildErr == nil && checkStep(w, o.steps, o.sends) == nil
+	})
 }
 
 // limitChain is for a lookahead. A chain on this machine would change files before its steps are compared.
@@ -453,50 +489,40 @@ func doubtOf(steps []*goStep) error {
 	return nil
 }
 
-// refuse returns the error of a step that is out of date, or nil if it may restore a local file after a block.
-func (b *builtSteps) refuse(w *walker, s *goStep, local bool) error {
+// writesBack reports whether a typed step on this machine gives a file the content that the role has read from it.
+func (b *builtSteps) writesBack(s *goStep) bool {
 	old := writeback.Of(s.Task)
-	writesBack := local && slices.ContainsFunc(b.counterparts(s.Step).steps, func(step *program.Step) bool {
+	return slices.ContainsFunc(b.counterparts(s.Step).steps, func(step *program.Step) bool {
 		now := writeback.Of(step.Task)
 		return now != old && now.Path == old.Path && now.IsCurrent()
 	})
-	if !writesBack {
-		return errStaleFile
-	}
-	if s.restores {
-		warnOfOldFile(w, s)
-		return nil
-	}
-	if old.IsEmpty() {
-		return errStaleFile
+}
+
+// refuse completes the error of a step. If that would have restored a local file, it saves the content.
+func (b *builtSteps) refuse(s *goStep, local bool, err error) error {
+	old := writeback.Of(s.Task)
+	if !local || old.IsEmpty() || !b.writesBack(s) {
+		return err
 	}
 	saved := old.Save()
-	return fmt.Errorf("%w; %s; to restore it, write it back in Always", errStaleFile, saved)
+	return fmt.Errorf("%w; %s; to restore it, write it back in Always", err, saved)
 }
 
-func warnOfOldFile(w *walker, s *goStep) {
-	w.notice(warning.LocalFile.Labelf("%s: this step may use a local file as it was before the role changed it", s.of.built.sourceLine(s.Step)))
-}
-
-// outdates reports whether a step is out of date. After a script, a typed task is if anything of its line
-// differs. Otherwise the step itself must differ, and by more than what the role counts. If the old content may be
-// right, it only warns.
-func (b *builtSteps) outdates(w *walker, s *goStep) bool {
-	if len(b.suspect) == 0 {
+// isOutdatedByScript reports whether a step is a typed task, and a script has changed anything of its line.
+func (b *builtSteps) isOutdatedByScript(w *walker, s *goStep) bool {
+	if len(b.suspect) == 0 || s.Kind != program.Task {
 		return false
 	}
 	own := b.values(stepList{b.work, []*program.Step{s.Step}})
-	if s.Kind == program.Task && len(b.staleAmong(w, b.scripted.FromLinesOf(own))) > 0 {
-		return true
-	}
+	return len(b.staleAmong(w, b.scripted.FromLinesOf(own))) > 0
+}
+
+// outdates reports whether a step differs in a new build, and by more than what the role counts.
+func (b *builtSteps) outdates(w *walker, s *goStep) bool {
 	if b.hasEffects {
-		return !s.restores && b.differsByFile(w, s.Step)
+		return s.section != inRescue && (b.differsByFile(w, s.Step) || b.gainsWords(w, s.Step))
 	}
-	stale := b.exceedCounts(b.staleAmong(w, b.values(b.counterparts(s.Step))))
-	if stale && s.restores {
-		warnOfOldFile(w, s)
-	}
-	return stale && !s.restores
+	return len(b.suspect) > 0 && b.exceedCounts(b.staleAmong(w, b.values(b.counterparts(s.Step)))) || b.gainsWords(w, s.Step)
 }
 
 // exceedCounts reports whether some new values differ by more than what the role counts.

@@ -1,6 +1,7 @@
 package interp
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -21,13 +22,14 @@ import (
 // noteMissed follows the comparison after a step that has changed the control node.
 // Changer is nil if that precedes the branch.
 func (b *builtSteps) noteMissed(changer *program.Step) {
+	changer = cmp.Or(b.unlisted, changer)
+	if b.buildFault() == nil {
+		b.unlisted = nil
+	}
 	if len(b.suspect) == 0 {
 		return
 	}
-	var known []value.Place
-	for s := range program.Walk(b.steps...) {
-		known = append(known, b.placeOf(s))
-	}
+	known := b.places()
 	var changedAt value.Place
 	if changer != nil {
 		changedAt = b.placeOf(changer)
@@ -52,6 +54,44 @@ func (b *builtSteps) noteMissed(changer *program.Step) {
 	if len(missed) > 0 {
 		b.role.missed = stepList{b.latest.work, missed}
 	}
+}
+
+func (l stepList) places() (all []value.Place) {
+	for s := range program.Walk(l.steps...) {
+		all = append(all, l.placeOf(s))
+	}
+	return all
+}
+
+// buildFault returns the reason why the last new build may lack steps, or nil.
+func (b *builtSteps) buildFault() error {
+	if b.role.incomplete != nil {
+		return errIncomplete
+	}
+	return cmp.Or(b.buildErr, b.answers.Doubt)
+}
+
+// checkEmptyLoops returns an error if an empty loop follows a change, and no new build shows what it would add.
+func (r *builtRole) checkEmptyLoops(w *walker) error {
+	for _, b := range r.all() {
+		if b.unlisted == nil {
+			continue
+		}
+		var known []value.Place
+		for _, other := range r.all() {
+			known = append(known, other.places()...)
+		}
+		if !precedesEmptyLoop(b.unlistedAt, known) {
+			continue
+		}
+		b.compare(w) // a branch with side effects has put that off
+		b.noteMissed(nil)
+		if b.unlisted != nil {
+			return fmt.Errorf("the role may have left out steps, since an empty loop follows its change at %s, "+
+				"and it cannot be built again: %v", b.sourceLine(b.unlisted), b.buildFault())
+		}
+	}
+	return nil
 }
 
 // madeFiles returns the files that the last writer names, and that have been written since the role was built.
@@ -128,6 +168,7 @@ func (b *builtSteps) failIfMissed(w *walker, c *call) error {
 	if b == nil || w.ahead != nil {
 		return nil
 	}
+	err := b.role.checkEmptyLoops(w)
 	missed := b.role.missed
 	i := slices.IndexFunc(missed.steps, func(s *program.Step) bool {
 		if t := missed.writtenTask(s); t != nil {
@@ -139,14 +180,16 @@ func (b *builtSteps) failIfMissed(w *walker, c *call) error {
 		}
 		return w.selectsAny(w.translator(missed.work, c.scope).tasks([]*program.Step{s}, nil), c.scope)
 	})
-	var err error
 	switch {
 	case i >= 0:
 		err = fmt.Errorf("the step at %s has not run, since the role has listed its local files before it made them; "+
 			"make them before the role, or list them in Host.After", missed.sourceLine(missed.steps[i]))
 	case b.answers.WasEmpty:
 		err = fmt.Errorf("the role may have left out steps because of an empty answer: %v", b.answers.Doubt)
-	default:
+	case len(b.role.overdue) > 0:
+		first := b.role.overdue[0]
+		err = fmt.Errorf("the step at %s has run in Always, but %w", first.steps[0].of.built.sourceLine(first.steps[0].Step), first.err)
+	case err == nil:
 		return nil
 	}
 	o := w.performAndCompare(c.task, c.outer, c.scope, err)

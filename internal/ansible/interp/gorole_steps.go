@@ -29,8 +29,8 @@ type goStep struct {
 	*program.Step
 	of        *translator
 	assigned  *vars.Ranked // see [GoWork.AssignedBefore]; may be nil
-	restores  bool         // it is in Rescue, Rollback or Always
-	endsChain bool         // see [limitChain]
+	section   section
+	endsChain bool // see [limitChain]
 
 	notify []value.Node // besides the handlers that its tasks name or inherit
 	own    *vars.Ranked // the variables of a step in YAML; nil for others
@@ -39,6 +39,15 @@ type goStep struct {
 	key    string       // is the same on all hosts, even if they differ in the steps before it
 	turn   turn
 }
+
+// section is the part of a block that has a step. Of nested ones, the highest counts.
+type section int
+
+const (
+	inBody section = iota
+	inAlways
+	inRescue // or in Rollback
+)
 
 // translator turns the steps of one use of a Go role into tasks.
 type translator struct {
@@ -49,7 +58,7 @@ type translator struct {
 	at      string                   // the role's position
 	built   *builtSteps              // nil unless the steps are applied
 
-	restores   bool // see [goStep]
+	section    section
 	seen       map[value.Place]*turns
 	conditions []*project.Task  // see [translator.condition]
 	imported   project.Included // the handlers and the roles that steps in YAML bring
@@ -119,7 +128,7 @@ func (t *translator) tasks(steps []*program.Step, follow [][]string) (list []*pr
 // start returns a task with the keywords that stand for a step's options.
 func (t *translator) start(s *program.Step, follow [][]string) *project.Task {
 	task := &project.Task{}
-	code := &goStep{Step: s, of: t, follow: follow, assigned: t.work.AssignedBefore[s], restores: t.restores}
+	code := &goStep{Step: s, of: t, follow: follow, assigned: t.work.AssignedBefore[s], section: t.section}
 	task.Name = cmp.Or(t.work.Names[s], plain(s.Title))
 	task.Place = t.work.Place(s)
 	task.Code = code
@@ -182,8 +191,9 @@ func (t *translator) block(task *project.Task, b *program.Block, follow [][]stri
 			follow = extend(follow, t.work.Tags(s)...)
 		}
 	}
-	defer func(outer bool) { t.restores = outer }(t.restores)
-	t.restores = true
+	defer func(outer section) { t.section = outer }(t.section)
+	always := max(t.section, inAlways)
+	t.section = inRescue
 	rescue := t.tasks(b.Rescue, follow)
 	if len(rescue) == 0 && b.Recovers {
 		rescue = []*project.Task{{Block: &project.Block{}}}
@@ -198,6 +208,7 @@ func (t *translator) block(task *project.Task, b *program.Block, follow [][]stri
 		}}}
 		rescue = append(rescue, again)
 	}
+	t.section = always
 	return &project.Task{
 		Keywords: project.Keywords{Place: task.Place},
 		Block:    &project.Block{Tasks: body, Rescue: rescue, Always: t.tasks(b.Always, follow)},

@@ -173,7 +173,7 @@ func runBranch(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 	}
 	t := *code.of // a lookahead may expand it too
 	t.at = code.key
-	t.restores = code.restores
+	t.section = code.section
 	t.seen = map[value.Place]*turns{}
 	t.conditions = nil
 	t.imported = project.Included{}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/controlnode"
 	"github.com/hrun-dev/hrun/internal/ansible/lookup"
+	"github.com/hrun-dev/hrun/internal/ansible/plugins"
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/effect/footprint"
@@ -18,31 +19,54 @@ import (
 	"github.com/hrun-dev/hrun/internal/localos/filestamp"
 	"github.com/hrun-dev/hrun/internal/program/cachedfile"
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// commandInputs is what the commands of a pipe or lines lookup read, or the files that a bridged lookup names.
+// commandInputs is what the commands of a pipe or lines lookup read, or the files that another lookup names.
 type commandInputs struct {
 	files      []string // that they or their scripts name, and that exist
+	outputs    []string // that they name once, to write them
 	hidden     bool     // they may read more
 	repeatable bool     // see [footprint.Repeatable]
 }
 
 func inputsOf(v *View, q request) (in commandInputs) {
-	if v.run.Confined() || !q.bridged && !strings.HasSuffix(q.plugin, "pipe") && !strings.HasSuffix(q.plugin, "lines") {
+	if v.run.Confined() || !q.bridged && !lookup.Outside(q.plugin) {
 		return in
 	}
-	in.repeatable = !q.bridged
-	for _, term := range q.terms {
-		command, _ := jinja.String(term) // the lookup reports that
-		dir := (&surroundings{View: v}).Dir()
-		if q.bridged {
-			in.files = append(in.files, cachedfile.Named(dir, command)...)
-		} else {
+	dir, texts := (&surroundings{View: v}).Dir(), textsOf(q.terms)
+	if !q.bridged && (strings.HasSuffix(q.plugin, "pipe") || strings.HasSuffix(q.plugin, "lines")) {
+		in.repeatable = true
+		for _, command := range texts {
 			in.add(dir, command)
 		}
+		return in
 	}
+	for _, text := range texts {
+		path, err := value.Place{Base: dir}.Resolve(parameters().ReplaceAllString(text, ""))
+		if err == nil && modeOf(path).IsRegular() {
+			in.files = append(in.files, filepath.Clean(path))
+		}
+	}
+	if !q.bridged {
+		in.repeatable = strings.HasSuffix(q.plugin, "password") && len(in.files) == len(texts) // it makes none up
+		return in
+	}
+	in.hidden = !widespreadPlugin().MatchString(q.plugin)
+	texts = slices.Concat(texts, textsOf(cmp.Or(q.options, &jinja.Dict{}).Values()))
+	texts = append(texts, v.run.options.Bridge.Own(plugins.Lookup, q.plugin))
+	for _, root := range (PluginScope{View: v}).SearchPath() {
+		in.files = slices.Concat(in.files, cachedfile.Named(root, texts...), cachedfile.Named(root+"/files", texts...))
+	}
+	slices.Sort(in.files)
+	in.files = slices.Compact(in.files)
 	return in
 }
+
+var parameters = lazyregexp.New(` \w+=.*`)
+
+// widespreadPlugin matches the lookups that are taken to read only the files that their arguments name.
+var widespreadPlugin = lazyregexp.New(`^(amazon|ansible\.(netcommon|utils)|azure|community|google|kubernetes)\.`)
 
 var (
 	startsScript = lazyregexp.New(`^((?:ba)?sh )?([\w./-]+)$`)
@@ -74,6 +98,8 @@ func (in *commandInputs) add(dir, command string) {
 	in.repeatable = in.repeatable && footprint.Repeatable(command)
 	work := controlnode.NewWork(dir).Script(command)
 	paths = slices.Concat(paths, work.Reads, work.Mentions, work.Writes, work.Edits)
+	in.outputs = slices.Concat(in.outputs, work.Writes, work.Edits)
+	in.outputs = slices.DeleteFunc(in.outputs, func(path string) bool { return strings.Count(command, filepath.Base(path)) > 1 })
 	for _, r := range footprint.In(dir, command).Reads {
 		unlisted := r.Kind == effect.Anything || modeOf(r.Name).IsDir()
 		in.hidden = in.hidden || unlisted && !ignoresFiles(command)
@@ -112,6 +138,10 @@ type fileState struct {
 	content cachedfile.Content
 }
 
+func (s fileState) describes(path string) bool {
+	return s.Current() || s.content.Known() && s.content == cachedfile.ContentOf(path)
+}
+
 func (in commandInputs) stamps() map[string]fileState {
 	stamps := map[string]fileState{}
 	for _, path := range in.files {
@@ -128,7 +158,7 @@ func (in commandInputs) stamps() map[string]fileState {
 func (in commandInputs) changedSince(stamps map[string]fileState) []string {
 	return slices.DeleteFunc(slices.Clone(in.files), func(path string) bool {
 		old, existed := stamps[path]
-		return existed && (old.Current() || old.content.Known() && old.content == cachedfile.ContentOf(path))
+		return existed && old.describes(path)
 	})
 }
 
@@ -142,13 +172,12 @@ func runAndFreeze(v *View, q request, key string, run func() ([]any, error)) ([]
 	found, err := run()
 	a := &frozenAnswer{value: found, err: err, stamps: stamps}
 	if !in.repeatable {
-		after := inputsOf(v, q)
-		for _, path := range slices.Concat(in.files, after.files) {
+		for path, now := range inputsOf(v, q).stamps() {
 			if old, existed := stamps[path]; !existed || !old.Current() {
-				v.run.written.add(path, true)
+				v.run.written.set(path, now)
 			}
+			a.stamps[path] = now
 		}
-		a.stamps = after.stamps()
 	}
 	v.root.scope.Frozen.keepAnswer(key, a)
 	v.root.scope.Frozen.keepAnswer(q.place(), a)
@@ -173,8 +202,8 @@ func frozenLookup(v *View, q request, key string) ([]any, error) {
 	in := inputsOf(v, q)
 	changed := in.changedSince(a.stamps)
 	bySteps := slices.DeleteFunc(slices.Clone(changed), func(path string) bool {
-		byLookup, _ := v.run.written.get(path) // it may be a temporary file of each host
-		return byLookup
+		left, byLookup := v.run.written.get(path) // it may be a temporary file of each host
+		return byLookup && (left.describes(path) || slices.Contains(in.outputs, path))
 	})
 	switch {
 	case r.Kept[key], len(changed) > 0 && len(bySteps) == 0 && !in.hidden:
@@ -219,9 +248,11 @@ func (a *frozenAnswer) renew(v *View, q request, in commandInputs) {
 	a.renewed = next
 }
 
-func (a *frozenAnswer) texts() (texts []string) {
-	for _, item := range a.value.([]any) {
-		text, _ := jinja.String(item) // no step has one that cannot be printed
+func (a *frozenAnswer) texts() []string { return textsOf(a.value.([]any)) }
+
+func textsOf(items []any) (texts []string) {
+	for _, item := range items {
+		text, _ := jinja.String(item) // whatever uses the item reports that
 		texts = append(texts, text)
 	}
 	return texts

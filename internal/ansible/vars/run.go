@@ -84,7 +84,7 @@ type Run struct {
 	hosts      hostNames
 
 	states    table[string, State]
-	written   table[string, bool] // the files that the lookups of Go roles have written
+	written   table[string, fileState] // the files as the lookups of Go roles have written them
 	warned    table[string, bool]
 	decrypted table[string, bool]            // the text of each !vault value that has been read
 	marks     table[string, *atomic.Uint32]  // see [Run.Mark]
