@@ -133,6 +133,8 @@ type trace struct {
 	readers  set  // functions that read a file when they are called
 	building set  // functions that a build calls
 
+	outsideUsers set // functions for which [trace.usesOutside] is true
+
 	assignments func() assignments
 
 	// only replaces the usual test for a read, and applies outside a build too. It may be nil.
@@ -143,7 +145,7 @@ func newTrace(pkg source, reads Reads) trace {
 	declared := namesIn(pkg.files)
 	return trace{
 		source: pkg, names: declared, counted: reads,
-		known: set{}, holders: set{}, filled: set{}, partial: set{}, readers: set{}, building: set{},
+		known: set{}, holders: set{}, filled: set{}, partial: set{}, readers: set{}, building: set{}, outsideUsers: set{},
 		assignments: sync.OnceValue(func() assignments { return assignmentsIn(pkg.files, declared) }),
 	}
 }
@@ -156,7 +158,7 @@ func (t trace) grow() {
 }
 
 func (t trace) size() int {
-	return len(t.containers) + len(t.holders) + len(t.filled) + len(t.partial) + len(t.readers) + len(t.building)
+	return len(t.containers) + len(t.holders) + len(t.filled) + len(t.partial) + len(t.readers) + len(t.building) + len(t.outsideUsers)
 }
 
 func (t trace) spread(n ast.Node, around []ast.Node) {
@@ -228,6 +230,7 @@ func (t trace) spreadByCall(call *ast.CallExpr, around []ast.Node) {
 		t.fillByCall(call, around)
 		t.feedCallbacks(call, around)
 	}
+	t.fillOutside(call, around)
 	for _, callee := range callees {
 		all := parameters(callee)
 		for i := 0; i < len(call.Args) && len(all) > 0; i++ {
@@ -242,10 +245,14 @@ func (t trace) spreadToFunctions(n ast.Node, around []ast.Node) {
 	}
 	used := t.of(n, around)
 	reads, holds := t.reads(n, around), used.in == nil && t.holders[used]
+	usesOutside := t.usesOutside(n, around)
 	for _, outer := range around {
 		function, named := t.ofFunction[outer]
 		if named && reads {
 			t.readers[function] = true
+		}
+		if named && usesOutside {
+			t.outsideUsers[function] = true
 		}
 		if named && holds {
 			t.holders[function] = true
@@ -288,7 +295,8 @@ func (t trace) holds(code ast.Node, around []ast.Node) (found bool) {
 		if takes(n, "Play") { // a whole recipe is not a value
 			return false
 		}
-		found = found || t.holders[t.of(n, around)] || t.holdsInField(n, around) || t.reads(n, around) && (t.only != nil || t.inBuild(around))
+		found = found || t.holders[t.of(n, around)] || t.holdsInField(n, around) || t.holdsOutside(n, around) ||
+			t.reads(n, around) && (t.only != nil || t.inBuild(around))
 		return !found
 	})
 	return found

@@ -84,12 +84,20 @@ func returnsArgument(call *ast.CallExpr) bool {
 }
 
 func importsKnown(file *ast.File, word string) bool {
-	return slices.ContainsFunc(file.Imports, func(i *ast.ImportSpec) bool {
+	return knownPackage().MatchString(importPath(file, word))
+}
+
+// importPath returns that of a package without its major version, or "" if no path ends with its name.
+func importPath(file *ast.File, word string) string {
+	for _, i := range file.Imports {
 		imported := majorVersion().ReplaceAllString(strings.Trim(i.Path.Value, `"`), "")
 		local := path.Base(imported)
 		if i.Name != nil {
 			local = i.Name.Name
 		}
-		return local == word && knownPackage().MatchString(imported)
-	})
+		if local == word {
+			return imported
+		}
+	}
+	return ""
 }
