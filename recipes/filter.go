@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/hrun-dev/hrun/internal/localos/fileaccess"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/pausedbuild"
 	"github.com/hrun-dev/hrun/inventory"
@@ -60,9 +61,9 @@ func (f Filter) build(ctx context.Context, known Facts, inv *inventory.Inventory
 	program.OutlineOf(p.ctx).AfterFuncs = p.afterFuncs
 	program.OutlineOf(p.ctx).LocalTasks = p.localTasks
 	program.OutlineOf(p.ctx).Targets = p.targets
-	program.OutlineOf(p.ctx).ListsFiles = func() bool { return p.sourceHas(listing()) }
+	program.OutlineOf(p.ctx).ListsFiles = func() bool { return p.sourceHas(listing()) || p.hidesAccess(fileaccess.Reads) }
 	program.OutlineOf(p.ctx).HasSource = p.hasSource
-	program.OutlineOf(p.ctx).ListsDirectories = func() bool { return p.sourceHas(directoryListing()) }
+	program.OutlineOf(p.ctx).ListsDirectories = func() bool { return p.sourceHas(directoryListing()) || p.hidesAccess(fileaccess.Lists) }
 	program.OutlineOf(p.ctx).ListedAfter = p.listedAfter
 	program.OutlineOf(p.ctx).Caches = sync.OnceValue(p.caches)
 	program.OutlineOf(p.ctx).ReadPaths = p.readPaths

@@ -13,6 +13,7 @@ import (
 	"sync"
 
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/localos/fileaccess"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/pausedbuild"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
@@ -265,6 +266,12 @@ func (p *Play) sourceFiles() []string {
 // hasSource implements [program.Outline.HasSource].
 func (p *Play) hasSource() bool {
 	return !slices.ContainsFunc(p.sourceFiles(), func(file string) bool { return len(p.readSource(file).own()) == 0 })
+}
+
+// hidesAccess reports whether the build has used files in some way, and some of its source is missing.
+func (p *Play) hidesAccess(kind fileaccess.Kind) bool {
+	outline := program.OutlineOf(p.Context())
+	return outline.Access >= kind && (outline.LacksSource || !p.hasSource())
 }
 
 // sourceHas reports whether the package of some stage or step has a text.

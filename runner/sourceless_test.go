@@ -1,16 +1,21 @@
 package runner_test
 
 import (
+	"crypto/rand"
+	"fmt"
+	"path/filepath"
 	"sync"
 	"testing"
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// A program may be deployed without its source, which then cannot show that a script has a local file.
+// A program may be deployed without its source, which then cannot show that a script has a local file. Most
+// of these tests must not run in parallel, since the reads of other tests would count.
 
 func sourcelessScripts() map[string]func(a *artifact, p *recipes.Play, read func() string) error {
 	const reorder = "touch done; printf 'echo b a >out/app' >script"
@@ -50,7 +55,6 @@ func TestSourcelessScriptWithAChangedFileFails(t *testing.T) {
 	}
 }
 
-// It must not run in parallel, since the reads of other tests would count.
 func TestSourcelessScriptWithoutAFileSucceeds(t *testing.T) {
 	for name, stages := range sourcelessScripts() {
 		t.Run(name, func(t *testing.T) {
@@ -78,7 +82,107 @@ func TestSourcelessResultsThatBuildPublishesAtItsEnd(t *testing.T) {
 	}
 }
 
-// It must not run in parallel either.
+func TestSourcelessLoopAddsStagesAfterTheLast(t *testing.T) {
+	for name, build := range map[string]func(*artifact, *recipes.Play){
+		"control node": func(a *artifact, p *recipes.Play) { a.locally(p, "build", a.compile("")) },
+		"managed host": func(a *artifact, p *recipes.Play) { p.AddError(p.On("web", adding(a.compile("")))) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			var published map[string]string
+			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+				published = a.collectVersions(p)
+				build(a, p)
+				for range recipes.Must(filepath.Glob(a.dir + "/dist/*")) {
+					p.AddError(a.ship(p))
+				}
+				return nil
+			})
+			a.expectShipped(a.client.Apply(t.Context(), a))
+			if published["web"] != "1.2" {
+				t.Errorf("collected %v", published)
+			}
+		})
+	}
+}
+
+// collectVersions adds a stage whose function of After has no source, and fills a new map.
+func (a *artifact) collectVersions(p *recipes.Play) map[string]string {
+	versions := map[string]string{}
+	p.AddError(a.onWeb(p, func(h *recipes.Host) {
+		collectWithoutSource(h, h.Task(command.Read{Name: "version", Script: "printf 1.2"}), versions)
+	}))
+	return versions
+}
+
+func TestSourcelessResultsOutsideTheRecipeAreRestored(t *testing.T) {
+	for name, script := range map[string]sh.Script{"stages stay": "touch other", "stages are replaced": "echo new >dist/app"} {
+		for _, collectsFirst := range []bool{true, false} {
+			t.Run(fmt.Sprint(name, ", collected first: ", collectsFirst), func(t *testing.T) {
+				var published map[string]string
+				a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+					if collectsFirst {
+						published = a.collectVersions(p)
+					}
+					a.locally(p, "build", a.run(script))
+					p.AddError(a.ship(p))
+					if !collectsFirst {
+						published = a.collectVersions(p)
+					}
+					return nil
+				})
+				a.write("dist/app", "old")
+				_, err := a.client.Apply(t.Context(), a)
+				if err != nil || published["web"] != "1.2" {
+					t.Errorf("collected %v; error: %v", published, err)
+				}
+			})
+		}
+	}
+}
+
+func TestSourcelessRecipeWithoutFilesIsNotBuiltAgain(t *testing.T) {
+	var kept, reset []string
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		reset = nil
+		a.locally(p, "before", a.run("touch before"))
+		p.AddError(a.onWeb(p, func(h *recipes.Host) {
+			afterWithoutSource(h, h.Task(a.run("printf 1.2")), func(_ *recipes.Host, r recipes.Result) {
+				kept = append(kept, r.Stdout)
+				reset = append(reset, r.Stdout)
+			})
+		}))
+		a.locally(p, "after", a.run("touch after"))
+		return nil
+	})
+	result, err := a.client.Apply(t.Context(), a)
+	if err != nil || fmt.Sprint(kept, reset) != "[1.2] [1.2]" || len(result.Warnings) > 0 {
+		t.Errorf("collected %q and %q; warnings: %q; error: %v", kept, reset, result.Warnings, err)
+	}
+}
+
+func TestSourcelessAfterThatChangesItsOwnFile(t *testing.T) {
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		return a.onWeb(p, func(h *recipes.Host) {
+			afterWithoutSource(h, recipes.Step{}, func(h *recipes.Host, _ recipes.Result) {
+				h.Do(a.compile(""))
+				h.Do(a.content())
+				h.Do(file.Content{Path: a.dir + "/out/token", Body: rand.Text()})
+			})
+		})
+	})
+	a.write("dist/app", "old")
+	a.expectStale(a.client.Apply(t.Context(), a))
+	a.expectShipped(a.client.Apply(t.Context(), a))
+}
+
+func TestSourcelessScriptWithAnEmptyOldFileFails(t *testing.T) {
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		return sourcelessScripts()["removed afterwards"](a, p, func() string { return "touch out/app; " + a.read("script") })
+	})
+	a.write("script", "")
+	_ = a.expectError("may be out of date")
+}
+
 func TestSourcelessCleanupAfterAnUploadSucceeds(t *testing.T) {
 	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
 		a.locally(p, "build", a.compile(""))
@@ -98,6 +202,13 @@ func doWithoutSource(h *recipes.Host, task tasks.Task) { h.Do(task) }
 func doOnceWithoutSource(h *recipes.Host, once *sync.Once, task tasks.Task) {
 	h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error {
 		once.Do(func() { h.Do(task) })
+		return nil
+	})
+}
+
+func afterWithoutSource(h *recipes.Host, step recipes.Step, then func(*recipes.Host, recipes.Result)) {
+	h.After(step, func(h *recipes.Host, r recipes.Result) error {
+		then(h, r)
 		return nil
 	})
 }

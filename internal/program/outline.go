@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/localos/fileaccess"
 	"github.com/hrun-dev/hrun/internal/program/cachedfile"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/inventory"
@@ -38,6 +39,8 @@ type Outline struct {
 	Caches     func() []cachedfile.Cache // that the source of its steps shows
 	ReadPaths  func() []string           // of the local files that this source reads, as far as it names them
 	RoleFields map[string][]string       // the strings that a Go role has bound, by the names of their fields
+
+	Access fileaccess.Kind // of its build, if the run has observed that; the tests above use it if source is missing
 
 	Timeline Timeline
 	Callers  map[Caller]bool // that have added a stage, or a Go role's task in YAML

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/localos/localfile"
@@ -44,7 +45,8 @@ func Local(path string) (Source, error) {
 	if err != nil {
 		return Source{}, err
 	}
-	f, err := os.Open(absolute)
+	// os.Open would wait at a named pipe, and package fileaccess would take it for a read that hrun cannot follow.
+	f, err := os.OpenFile(absolute, os.O_RDONLY|syscall.O_NONBLOCK, 0)
 	if err != nil {
 		return Source{}, err
 	}

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/dev/testenv"
@@ -104,6 +105,18 @@ func TestUploadWithAndWithoutOpenSSL(t *testing.T) {
 				t.Errorf("%v, %v", c, err)
 			}
 		})
+	}
+}
+
+func TestLocalRefusesANamedPipe(t *testing.T) {
+	pipe := t.TempDir() + "/pipe"
+	err := syscall.Mkfifo(pipe, 0o600)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = file.Local(pipe)
+	if !strings.Contains(fmt.Sprint(err), "is not a regular file") {
+		t.Errorf("error: %v", err)
 	}
 }
 

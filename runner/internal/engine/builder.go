@@ -61,6 +61,8 @@ type builder struct {
 	writeBacks      writeBacks
 	restores        restores
 	readingBuilds   int           // in a row; see reads.go
+	observing       bool          // builds have [program.Outline.Access]
+	fileless        bool          // the running build needs no comparison; see sourceless.go
 	uncompared      error         // why the running build was not compared after a write; see unbuildable.go
 	rewritten       stepid.Values // see [comparison.keepValues]
 
@@ -82,6 +84,10 @@ func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *build
 
 func (b *builder) build(known recipes.Facts) (play *recipes.Play, err error) {
 	b.guarded(func() { play, err = b.countReads(known) })
+	if err == nil && !b.observing && b.needsObserving(play) {
+		b.observing = true
+		return b.build(known)
+	}
 	return play, err
 }
 
@@ -105,6 +111,7 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 		play, reads, err = b.confirmReads(ctx, play)
 	}
 	if err == nil {
+		b.fileless = !reads && b.mayBeFileless(play)
 		play, err = b.pauseAhead(ctx, play)
 	}
 	if err != nil {

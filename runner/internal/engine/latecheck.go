@@ -57,7 +57,7 @@ func (l *lateCheck) verify(ctx context.Context) error {
 		return fn.Source == nil || fn.HoldsFile.MayHideRead()
 	})
 	if hidesReads && (l.late.written || len(l.inputWrites()) > 0) {
-		l.reads = l.probeForReads()
+		l.reads = l.probeForHiddenReads()
 	}
 	l.collected.Revert()
 	if l.reads && l.skipped {

@@ -37,6 +37,12 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	}
 	c.checkCaches()
 	c.collected.EndStage()
+	if len(c.changes) > 0 {
+		c.facts.Add(program.PastHost, program.LocalChangesFact, rand.Text())
+	}
+	if len(c.changes) > 0 && c.fileless {
+		return false, c.compareBranches(ctx)
+	}
 	if len(c.changes) == 0 && c.late.changed == nil && !c.hasReplacedPair() {
 		c.finishOfStage()
 		calls := c.lateCalls()
@@ -45,9 +51,6 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 		return false, nil
 	}
 	check := c.newLateCheck()
-	if len(c.changes) > 0 {
-		c.facts.Add(program.PastHost, program.LocalChangesFact, rand.Text())
-	}
 	paused := c.finishOfStage()
 	c.conceal(paused)
 	c.checkKept()
@@ -128,11 +131,6 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 	if c.newOnly && outline.MayReset && !c.mayHaveUnseenFiles() {
 		return false, nil
 	}
-	if c.newOnly && outline.LacksSource {
-		c.run.events.Warn(warning.LocalFile.Labelf("the recipe does not see the files that stage %s has made, since another build might reset "+
-			"what a function of After has collected; to use them, add a later stage even while they are missing", c.done[c.at].Name))
-		return false, nil
-	}
 	c.readBaseline()
 	c.listed = c.all.With(c.rest)
 	c.all = maps.Clone(c.listed)
@@ -156,7 +154,7 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 		return false, c.keepValues(d.stale.With(d.later))
 	}
 	if len(d.stale) > 0 {
-		return false, fmt.Errorf("%s is out of date: stage %s has changed a local file after the recipe read it; make the file in an earlier stage, or read it in Host.After; to use the old content, read it outside Build", d.stale.Step(), c.done[c.at].Name)
+		return false, c.staleError(d.stale)
 	}
 	if len(d.later) > 0 && len(d.dropped) > 0 && len(c.last.Needs()) == 0 {
 		return false, fmt.Errorf("%s is out of date after stage %s, but with the new local files the recipe leaves out %s; do not choose tasks by a file that the run changes", d.later.Step(), c.done[c.at].Name, d.dropped.Step())
@@ -168,6 +166,22 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 		c.warnOfIgnored(d.ignored)
 	}
 	return len(d.later) > 0, nil
+}
+
+func (c *comparison) staleError(stale stepid.Values) error {
+	return fmt.Errorf("%s is out of date: stage %s has changed a local file after the recipe read it; "+
+		"make the file in an earlier stage, or read it in Host.After; to use the old content, read it outside Build", stale.Step(), c.done[c.at].Name)
+}
+
+// branchesNow calls the functions of the branches again.
+func (c *comparison) branchesNow() stepid.Values {
+	values := stepid.Values{}
+	c.collected.Isolate(func() {
+		for _, branch := range c.branches {
+			values.Add(branch.Again(), c.run.started)
+		}
+	})
+	return values
 }
 
 func (c *comparison) warnOfIgnored(steps stepid.Values) {
@@ -371,11 +385,7 @@ func (c *comparison) difference() (d difference, err error) {
 			return d, &fs.PathError{Op: "open", Path: file, Err: fs.ErrNotExist}
 		}
 	}
-	c.collected.Isolate(func() {
-		for _, branch := range c.branches {
-			current.Add(branch.Again(), c.run.started)
-		}
-	})
+	current = current.With(c.branchesNow())
 	d.own = d.own.Without(c.early.withheld)
 	d.stale, d.earlier = current.Without(c.all).Without(c.early.withheld), len(ran.Without(c.all)) > 0
 	all := ran.With(later)

@@ -39,7 +39,7 @@ func (b *builder) mayChangeAgain(play *recipes.Play, at int) bool {
 // mayGrow reports whether a loop over the files that a stage makes may add further stages.
 func mayGrow(play *recipes.Play, stage int) bool {
 	outline := program.OutlineOf(play.Context())
-	if len(play.Needs()) > 0 || outline.LacksSource || !inGo(play.Stages[stage]) {
+	if len(play.Needs()) > 0 || !inGo(play.Stages[stage]) {
 		return false
 	}
 	return worksForOthers(play, stage) && outline.ListsFiles() || outline.ListsDirectories()

@@ -76,7 +76,7 @@ func (c *comparison) inputWrites() []converge.LocalChange {
 
 // noteUncompared takes steps that have run after such a write.
 func (c *comparison) noteUncompared(steps []stepid.Step) {
-	// The counters miss an empty file and a listing. They decide only without source, where any step would count.
+	// A build with source is not observed, so it may have read an empty file or a listing.
 	mayRead := c.late.reads || program.OutlineOf(c.last.Context()).HasSource()
 	steps = c.used(steps)
 	i := slices.IndexFunc(steps, func(s stepid.Step) bool {
