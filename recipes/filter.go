@@ -54,6 +54,7 @@ func (f Filter) Build(ctx context.Context, known Facts, inv *inventory.Inventory
 
 func (f Filter) build(ctx context.Context, known Facts, inv *inventory.Inventory, secrets Secrets, rs []Recipe) (*Play, error) {
 	p := &Play{ctx: program.StartBuild(ctx), Inventory: inv, Secrets: remembered(secrets), known: known, filter: f}
+	p.firstEnvironment() // before a recipe can change it
 	p.past = program.PastOf(known)
 	p.paused = pausedbuild.Of(ctx, known)
 	program.OutlineOf(p.ctx).Steps = p.outline
@@ -61,9 +62,9 @@ func (f Filter) build(ctx context.Context, known Facts, inv *inventory.Inventory
 	program.OutlineOf(p.ctx).AfterFuncs = p.afterFuncs
 	program.OutlineOf(p.ctx).LocalTasks = p.localTasks
 	program.OutlineOf(p.ctx).Targets = p.targets
-	program.OutlineOf(p.ctx).ListsFiles = func() bool { return p.sourceHas(listing()) || p.hidesAccess(fileaccess.Reads) }
+	program.OutlineOf(p.ctx).ListsFiles = func() bool { return p.sourceHas(listing()) || program.OutlineOf(p.ctx).Access != fileaccess.None }
 	program.OutlineOf(p.ctx).HasSource = p.hasSource
-	program.OutlineOf(p.ctx).ListsDirectories = func() bool { return p.sourceHas(directoryListing()) || p.hidesAccess(fileaccess.Lists) }
+	program.OutlineOf(p.ctx).ListsDirectories = func() bool { return p.sourceHas(directoryListing()) }
 	program.OutlineOf(p.ctx).ListedAfter = p.listedAfter
 	program.OutlineOf(p.ctx).Caches = sync.OnceValue(p.caches)
 	program.OutlineOf(p.ctx).ReadPaths = p.readPaths

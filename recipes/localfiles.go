@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
+	"os"
 	"path"
 	"regexp"
 	"slices"
@@ -13,7 +14,6 @@ import (
 	"sync"
 
 	"github.com/hrun-dev/hrun/internal/effect"
-	"github.com/hrun-dev/hrun/internal/localos/fileaccess"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/pausedbuild"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
@@ -268,12 +268,6 @@ func (p *Play) hasSource() bool {
 	return !slices.ContainsFunc(p.sourceFiles(), func(file string) bool { return len(p.readSource(file).own()) == 0 })
 }
 
-// hidesAccess reports whether the build has used files in some way, and some of its source is missing.
-func (p *Play) hidesAccess(kind fileaccess.Kind) bool {
-	outline := program.OutlineOf(p.Context())
-	return outline.Access >= kind && (outline.LacksSource || !p.hasSource())
-}
-
 // sourceHas reports whether the package of some stage or step has a text.
 func (p *Play) sourceHas(pattern *regexp.Regexp) bool {
 	for _, file := range p.sourceFiles() {
@@ -308,6 +302,9 @@ func (p *Play) fileTraceWithout(unchanged map[string]bool, call program.Caller, 
 		if buildReads {
 			reads = filetrace.Possible
 		}
+		if buildReads && !slices.Equal(p.firstEnvironment(), os.Environ()) {
+			reads = filetrace.WithEnvironment
+		}
 		file, line := call.Position()
 		text := p.readSource(file)
 		if len(text.own()) == 0 { // any step may have a file then; a function of After goes by the steps that it adds
@@ -320,9 +317,20 @@ func (p *Play) fileTraceWithout(unchanged map[string]bool, call program.Caller, 
 	}
 }
 
+// firstEnvironment returns the environment as of the job's first call.
+func (p *Play) firstEnvironment() []string {
+	type environment struct{}
+	return program.PerJob(p.Context(), environment{}, os.Environ)
+}
+
+func (p *Play) fileUseAt(call program.Caller, b *branch) stepid.FileUse {
+	without := func(paths map[string]bool) stepid.FileTrace { return p.fileTraceWithout(paths, call, b) }
+	return stepid.FileUse{InSource: without(nil), InSourceWithout: without}
+}
+
 // fileUseOf implements [stepid.Step.FileUse].
 func (p *Play) fileUseOf(w Work) stepid.FileUse {
-	use := stepid.FileUse{InSource: p.fileTraceOf(cmp.Or(w.inYAML, w.caller), w.branch)}
+	use := p.fileUseAt(cmp.Or(w.inYAML, w.caller), w.branch)
 	if w.branch == nil {
 		use.Task, _ = w.target(inventory.Host{})
 	}

@@ -125,7 +125,7 @@ func (h *Host) outline(stageTags []string) (steps []stepid.Step, named []*option
 		d := h.declarationOf(hd)
 		s.YAMLLine = d.inYAML.Short()
 		s.ForRescue = h.onlyRescuesNotify(hd)
-		s.FileUse.InSource = h.play.fileTraceOf(cmp.Or(d.inYAML, d.caller), nil)
+		s.FileUse = h.play.fileUseAt(cmp.Or(d.inYAML, d.caller), nil)
 		steps = append(steps, s)
 	}
 	return steps, named

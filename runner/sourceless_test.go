@@ -4,6 +4,7 @@ import (
 	"crypto/rand"
 	"fmt"
 	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
 
@@ -88,9 +89,10 @@ func TestSourcelessLoopAddsStagesAfterTheLast(t *testing.T) {
 		"managed host": func(a *artifact, p *recipes.Play) { p.AddError(p.On("web", adding(a.compile("")))) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			var published map[string]string
 			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
-				published = a.collectVersions(p)
+				p.AddError(a.onWeb(p, func(h *recipes.Host) {
+					afterWithoutSource(h, recipes.Step{}, func(h *recipes.Host, _ recipes.Result) { h.Do(command.Read{Name: "ask", Script: "true"}) })
+				}))
 				build(a, p)
 				for range recipes.Must(filepath.Glob(a.dir + "/dist/*")) {
 					p.AddError(a.ship(p))
@@ -98,65 +100,24 @@ func TestSourcelessLoopAddsStagesAfterTheLast(t *testing.T) {
 				return nil
 			})
 			a.expectShipped(a.client.Apply(t.Context(), a))
-			if published["web"] != "1.2" {
-				t.Errorf("collected %v", published)
-			}
 		})
 	}
 }
 
-// collectVersions adds a stage whose function of After has no source, and fills a new map.
-func (a *artifact) collectVersions(p *recipes.Play) map[string]string {
-	versions := map[string]string{}
-	p.AddError(a.onWeb(p, func(h *recipes.Host) {
-		collectWithoutSource(h, h.Task(command.Read{Name: "version", Script: "printf 1.2"}), versions)
-	}))
-	return versions
-}
-
-func TestSourcelessResultsOutsideTheRecipeAreRestored(t *testing.T) {
-	for name, script := range map[string]sh.Script{"stages stay": "touch other", "stages are replaced": "echo new >dist/app"} {
-		for _, collectsFirst := range []bool{true, false} {
-			t.Run(fmt.Sprint(name, ", collected first: ", collectsFirst), func(t *testing.T) {
-				var published map[string]string
-				a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
-					if collectsFirst {
-						published = a.collectVersions(p)
-					}
-					a.locally(p, "build", a.run(script))
-					p.AddError(a.ship(p))
-					if !collectsFirst {
-						published = a.collectVersions(p)
-					}
-					return nil
-				})
-				a.write("dist/app", "old")
-				_, err := a.client.Apply(t.Context(), a)
-				if err != nil || published["web"] != "1.2" {
-					t.Errorf("collected %v; error: %v", published, err)
-				}
-			})
-		}
-	}
-}
-
-func TestSourcelessRecipeWithoutFilesIsNotBuiltAgain(t *testing.T) {
-	var kept, reset []string
+func TestSourcelessCollectorIsNotCalledAgain(t *testing.T) {
+	var kept []string
 	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
-		reset = nil
-		a.locally(p, "before", a.run("touch before"))
 		p.AddError(a.onWeb(p, func(h *recipes.Host) {
-			afterWithoutSource(h, h.Task(a.run("printf 1.2")), func(_ *recipes.Host, r recipes.Result) {
-				kept = append(kept, r.Stdout)
-				reset = append(reset, r.Stdout)
-			})
+			afterWithoutSource(h, h.Task(a.run("printf 1.2")), func(_ *recipes.Host, r recipes.Result) { kept = append(kept, r.Stdout) })
 		}))
-		a.locally(p, "after", a.run("touch after"))
-		return nil
+		a.locally(p, "build", a.compile(""))
+		return a.ship(p)
 	})
+	a.write("dist/app", "old")
 	result, err := a.client.Apply(t.Context(), a)
-	if err != nil || fmt.Sprint(kept, reset) != "[1.2] [1.2]" || len(result.Warnings) > 0 {
-		t.Errorf("collected %q and %q; warnings: %q; error: %v", kept, reset, result.Warnings, err)
+	a.expectShipped(result, err)
+	if len(kept) != 1 || !strings.Contains(fmt.Sprint(result.Warnings), "do not reset it in Build") {
+		t.Errorf("collected %q; warnings: %q", kept, result.Warnings)
 	}
 }
 

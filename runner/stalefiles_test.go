@@ -258,7 +258,7 @@ func TestLocalFilesThatAddAStageAfterCollectedResults(t *testing.T) {
 	}
 }
 
-func TestLastLocalStageKeepsResultsWithoutSource(t *testing.T) {
+func TestLastLocalStageKeepsResultsThatCannotBeRestored(t *testing.T) {
 	t.Parallel()
 	versions := map[string]string{}
 	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
@@ -269,7 +269,7 @@ func TestLastLocalStageKeepsResultsWithoutSource(t *testing.T) {
 		})
 	})
 	result, err := a.client.Apply(t.Context(), a)
-	if err != nil || versions["web"] != "1.2" {
+	if err != nil || versions["web"] != "1.2" || !strings.Contains(fmt.Sprint(result.Warnings), "does not see the files") {
 		t.Errorf("collected %v; warnings: %q; error: %v", versions, result.Warnings, err)
 	}
 }

@@ -120,6 +120,31 @@ func TestGoRoleWithAnEmptyLoopInABranchWithEffects(t *testing.T) {
 	}
 }
 
+func TestGoRoleThatEndsAfterAnEmptyLoop(t *testing.T) {
+	for _, action := range []string{"end_role", "end_host", "end_play"} {
+		t.Run(action, func(t *testing.T) {
+			l := newShipperLab(t, func(s shipper) {
+				s.Do(s.run("echo new >app.conf"))
+				shipConfigurations(s)
+				playbook.Task(s.Host, "meta: "+action)
+			}, "a")
+			l.failsForOldFile("has not run", "\nroles: [app]")
+			l.apply(l.play("\nroles: [app]"))
+			l.expect(l.read("a/app"), "new")
+		})
+	}
+}
+
+func TestGoRoleWithAProgramLaterInAPipeline(t *testing.T) {
+	l := newShipperLab(t, delegateAndShipName, "a")
+	l.write("tool", "cat bui*")
+	l.failsForOldFile("out of date", withAppName(piped("hostname | sh tool")))
+	for _, command := range []string{"hostname | cut -d. -f1", "head -c9 /dev/urandom | base64 | tr -d /", "hostname || echo none"} {
+		l.write("built", "old")
+		l.apply(l.play(withAppName(piped(command))))
+	}
+}
+
 func TestGoRoleWhoseStepDiffersInEachCall(t *testing.T) {
 	var calls atomic.Int64
 	for name, work := range map[string]func(shipper){
@@ -129,6 +154,7 @@ func TestGoRoleWhoseStepDiffersInEachCall(t *testing.T) {
 				return nil
 			})
 		},
+		"random value outside After": func(s shipper) { s.Do(s.build(), s.ship(s.state.Name+" "+rand.Text())) },
 		"random value": func(s shipper) {
 			s.After(s.Task(s.build()), func(h *recipes.Host, _ recipes.Result) error {
 				h.Do(s.ship(s.state.Name + " " + rand.Text()))
@@ -223,4 +249,18 @@ func TestGoRoleWhoseLookupHasNoPathInItsTerms(t *testing.T) {
 			l.expect(l.read("a/app"), "new")
 		})
 	}
+}
+
+func TestGoRoleWithASaltedHashOfAnOldFile(t *testing.T) {
+	l := newSerialLab(t, "a")
+	t.Setenv("PASSWORD_FILE", l.write("built", "old"))
+	l.goRole("roles/app", func(h *recipes.Host, _ *appState) error {
+		s := shipper{Host: h, dir: l.dir}
+		password := string(recipes.Must(os.ReadFile(os.Getenv("PASSWORD_FILE"))))
+		h.Do(s.build())
+		h.Do(s.ship(fingerprint(password + rand.Text())))
+		return nil
+	})
+	l.failsForOldFile("out of date", "\nroles: [app]")
+	l.apply(l.play("\nroles: [app]"))
 }

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -16,7 +15,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program/cachedfile"
 	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
-	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // A new build alone cannot judge the steps of a Go role that has a cache or side effects. They are also compared
@@ -265,52 +264,51 @@ func (b *builtSteps) hidesChange(s *program.Step) bool {
 	return (b.holdsFile() || addedOnce && b.readsFile()) && !b.isIn(b.replaySpare(), s)
 }
 
-// gainsWords is for a step of a branch that differs in each call, so that none of its values lasts. It reports
-// whether all new builds give it a word that it does not get from the old files.
+// gainsWords is for a step that differs in each build, so that none of its values lasts. It reports whether all new
+// builds give it a word that it does not get from the old files, or its source shows that it uses a changed one.
 func (b *builtSteps) gainsWords(w *walker, s *program.Step) bool {
-	if b.branch == nil || b.latest.work == nil || b.isIn(b.latest, s) {
+	if b.latest.work == nil || b.isIn(b.latest.atPlace(b.placeOf(s)), s) || len(b.counterparts(s).steps) == 0 {
 		return false
 	}
-	now := b.counterparts(s)
-	gained := b.wordsOnLine(now, s)
-	explain := func(old stepList) {
-		had := b.wordsOnLine(old, s)
-		maps.DeleteFunc(gained, func(word string, _ bool) bool { return had[word] || b.role.counts[word] })
+	clock := stepid.NewClock(b.role.at, time.Now().Add(time.Minute)) // the builds below take some time
+	stepsIn := func(l stepList) (all []stepid.Step) {
+		for _, other := range l.atPlace(b.placeOf(s)).steps {
+			all = append(all, stepid.Step{Content: stepid.Of(b.dataOf(l.work, other))})
+		}
+		return all
 	}
-	explain(b.stepList)
+	wordsIn := func(l stepList) stepid.Words { return stepid.WordsOf(stepsIn(l), clock) }
+	gained := wordsIn(b.latest)
+	gained.DropOld(wordsIn(b.stepList))
+	gained.DropCounted(b.role.counts)
 	if len(gained) > 0 && !b.readsFile() {
-		explain(b.replaySpare())
+		gained.DropOld(wordsIn(b.replaySpare()))
 	}
-	for range stepid.Confirmations(w.ctx) {
-		if len(gained) == 0 {
-			return false
-		}
+	varies := false
+	gained.Confirm(w.ctx, func() stepid.Words {
 		_, next, _ := b.difference() // a failed build confirms nothing
-		has := b.wordsOnLine(next, s)
-		if maps.Equal(has, b.wordsOnLine(b.latest, s)) { // its values can be compared
-			return false
+		varies = varies || next.work != nil && !stepid.Same(stepsIn(next), stepsIn(b.latest))
+		if !varies && b.hasEffects { // its values can be compared, and each build repeats the effects
+			return nil
 		}
-		maps.DeleteFunc(gained, func(word string, _ bool) bool { return !has[word] })
+		return wordsIn(next)
+	})
+	if !varies {
+		return false
+	}
+	if len(gained) == 0 {
+		unchanged, changed := b.role.files.Compare()
+		return changed && len(b.role.counts) == 0 && b.work.HoldsFile(s, unchanged)
 	}
 	again := b.callAgain()
 	if !b.readsFile() {
-		explain(again)
+		gained.DropOld(wordsIn(again))
 	}
 	return len(gained) > 0 && !b.isIn(again, s)
 }
 
-var lettersOrDigits = lazyregexp.New(`\pL+|\d+`)
-
-// wordsOnLine returns the words of those steps that share the line of another, apart from their times.
-func (b *builtSteps) wordsOnLine(l stepList, s *program.Step) map[string]bool {
-	words := map[string]bool{}
-	for _, other := range l.only(func(other *program.Step) bool { return l.placeOf(other) == b.placeOf(s) }).steps {
-		text := strings.Join(stepid.Of(b.dataOf(l.work, other)).Timeless().Texts, " ")
-		for _, word := range lettersOrDigits().FindAllString(text, -1) {
-			words[word] = true
-		}
-	}
-	return words
+func (l stepList) atPlace(at value.Place) stepList {
+	return l.only(func(s *program.Step) bool { return l.placeOf(s) == at })
 }
 
 // isIn reports whether another build has a step, apart from its times.

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
@@ -14,6 +15,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/localos/filestamp"
 	"github.com/hrun-dev/hrun/internal/localos/readcount"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/cachedfile"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/internal/program/writeback"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -77,6 +79,7 @@ type builtRole struct {
 	follow     func()  // repeats the comparison after the last change
 
 	reads   map[string]filestamp.Stamp // see [GoWork.ReadPaths]; only for a branch with side effects
+	files   cachedfile.Snapshot        // of the same paths, for any role
 	writers []writer
 	builds  buildSteps
 
@@ -164,6 +167,7 @@ func (c *call) watchRole(work *GoWork, first Arrival, seen int64) *builtSteps {
 	}
 	role.own = newBuiltSteps(stepListOf(work), role)
 	role.own.watchCaches(c.walker)
+	role.files = cachedfile.SnapshotOf(work.ReadPaths())
 	role.keepSpare()
 	if role.spare != nil {
 		role.reads = map[string]filestamp.Stamp{}
@@ -367,6 +371,12 @@ func checkLocalFiles(c *call) error {
 	}
 	code, b := steps[0], steps[0].of.built
 	b.role.gather(c)
+	if strings.HasPrefix(metaAction(c.task), "end_") {
+		err := b.role.own.checkMissed(c.walker)
+		if err != nil {
+			return err
+		}
+	}
 	local := hasLocalConnection(c)
 	if !local && !code.endsChain || b.role.awaited != nil || c.scope.handler { // otherwise another host may just have counted with this step
 		b.role.noteCount(c.countLocalChanges())

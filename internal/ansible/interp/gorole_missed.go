@@ -168,17 +168,27 @@ func (b *builtSteps) failIfMissed(w *walker, c *call) error {
 	if b == nil || w.ahead != nil {
 		return nil
 	}
+	err := b.checkMissed(w)
+	if err == nil {
+		return nil
+	}
+	o := w.performAndCompare(c.task, c.outer, c.scope, err)
+	return w.conclude(c.task, c.scope, o)
+}
+
+// checkMissed returns an error if a role that ends now has left out steps, or has an [overdueStep].
+func (b *builtSteps) checkMissed(w *walker) error {
 	err := b.role.checkEmptyLoops(w)
 	missed := b.role.missed
 	i := slices.IndexFunc(missed.steps, func(s *program.Step) bool {
 		if t := missed.writtenTask(s); t != nil {
-			k := keyword.Evaluator{View: trialView(w, c.scope, nil)}
+			k := keyword.Evaluator{View: trialView(w, b.role.scope, nil)}
 			holds, _ := k.Conditions(t.When)
 			if !holds && k.Err == nil {
 				return false
 			}
 		}
-		return w.selectsAny(w.translator(missed.work, c.scope).tasks([]*program.Step{s}, nil), c.scope)
+		return w.selectsAny(w.translator(missed.work, b.role.scope).tasks([]*program.Step{s}, nil), b.role.scope)
 	})
 	switch {
 	case i >= 0:
@@ -189,9 +199,6 @@ func (b *builtSteps) failIfMissed(w *walker, c *call) error {
 	case len(b.role.overdue) > 0:
 		first := b.role.overdue[0]
 		err = fmt.Errorf("the step at %s has run in Always, but %w", first.steps[0].of.built.sourceLine(first.steps[0].Step), first.err)
-	case err == nil:
-		return nil
 	}
-	o := w.performAndCompare(c.task, c.outer, c.scope, err)
-	return w.conclude(c.task, c.scope, o)
+	return err
 }

@@ -117,9 +117,13 @@ func (in *commandInputs) add(dir, command string) {
 var asksElsewhere = lazyregexp.New(`^\s*((curl|dig|hostname|mktemp|nproc|pwd|whoami|op read|(go)?pass show|vault (kv get|read))|head [^;&]*/dev/urandom)( [^;&(\x60\n]*)?$`)
 
 // ignoresFiles reports whether a command starts from the clock, a random value, a name of the system, the network
-// or a store of secrets. The files that it names still count.
+// or a store of secrets, and passes that to no unknown program. The files that it names still count.
 func ignoresFiles(command string) bool {
-	start, _, _ := strings.Cut(command, "|")
+	start, rest, _ := strings.Cut(command, "|")
+	readsAnything := func(r effect.Resource) bool { return r.Kind == effect.Anything }
+	if rest != "" && slices.ContainsFunc(footprint.In("", strings.TrimPrefix(rest, "|")).Reads, readsAnything) && !footprint.Repeatable(rest) {
+		return false
+	}
 	return lookup.Varies("pipe", []any{start}) || asksElsewhere().MatchString(start)
 }
 

@@ -8,21 +8,19 @@ import (
 	"bytes"
 	"runtime/trace"
 	"slices"
-	"syscall"
 )
 
 // Kind says how much a process has done. Each kind includes those before it.
 type Kind int
 
 const (
-	None     Kind = iota
-	Examines      // it has read metadata, or called [os.OpenFile]
-	Reads         // it has tried to read a file, or started a program
-	Lists         // it has tried to list a directory
+	None  Kind = iota
+	Reads      // it has tried to read a file, or started a program
+	Lists      // it has tried to list a directory
 )
 
-// Observe calls a function, and returns what any goroutine has done meanwhile through package os. It returns [Lists]
-// if it cannot tell, as when another trace is being recorded.
+// Observe calls a function, and returns what any goroutine has done meanwhile through package os. [os.OpenFile] does not
+// count. It returns [None] if another trace is being recorded.
 func Observe(fn func()) Kind {
 	recorded := record(fn)
 	hasAny := func(names ...string) bool {
@@ -32,16 +30,11 @@ func Observe(fn func()) Kind {
 		})
 	}
 	switch {
-	case !hasAny("syscall.Chmod"):
-		return Lists
 	case hasAny("os.ReadDir", "os.(*File).ReadDir", "os.(*File).Readdir", "os.(*File).Readdirnames",
 		"io/fs.Glob", "io/fs.WalkDir", "path/filepath.Glob", "path/filepath.Walk", "path/filepath.WalkDir"):
 		return Lists
 	case hasAny("os.Open", "os.ReadFile", "os.(*File).ReadAt", "os.(*File).Seek", "os.(*Root).Open", "os.StartProcess"):
 		return Reads
-	case hasAny("os.OpenFile", "os.Stat", "os.Lstat", "os.Readlink", "os.(*File).Stat",
-		"os.OpenRoot", "os.(*Root).OpenRoot", "os.(*Root).OpenFile", "os.(*Root).Stat", "os.(*Root).Lstat", "os.(*Root).Readlink"):
-		return Examines
 	}
 	return None
 }
@@ -57,7 +50,6 @@ func record(fn func()) []byte {
 	func() {
 		defer trace.Stop()
 		fn()
-		_ = syscall.Chmod("", 0) // it always fails, and shows that the search finds such calls
 	}()
 	return recorded.Bytes()
 }

@@ -1,10 +1,8 @@
 package stepid
 
 import (
-	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"unicode/utf8"
 
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
@@ -54,7 +52,7 @@ func (v Values) addDetails(s Step, text string) {
 		add(text)
 		return
 	}
-	add(fmt.Sprint(len(strings.Fields(text))+strings.Count(text, ","), " items"))
+	add(itemsIn(text))
 	count := map[string]int{}
 	for _, word := range wordOrSign().FindAllString(text, -1) {
 		count[word]++

@@ -50,6 +50,9 @@ type FileUse struct {
 	Task     any // nil for a handler, or a function of Host.After
 	InSource FileTrace
 
+	// InSourceWithout is like InSource, but ignores the reads of some files. It is nil if InSource is.
+	InSourceWithout func(paths map[string]bool) FileTrace
+
 	// Wants says which content the source asks for after a number of stages. It is nil for a handler.
 	Wants func(stages int) Version
 }

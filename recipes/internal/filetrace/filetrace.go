@@ -21,8 +21,9 @@ import (
 type Reads int
 
 const (
-	Named    Reads = iota // those of [IsRead]
-	Possible              // also those of unknown code, such as a library or an interface
+	Named           Reads = iota // those of [IsRead]
+	Possible                     // also those of unknown code, such as a library or an interface
+	WithEnvironment              // also those of the environment, which a build has changed
 )
 
 // Call is the place of a call. Host.After often shares its line with the task that it follows.
@@ -201,7 +202,7 @@ func (t trace) spread(n ast.Node, around []ast.Node) {
 }
 
 func (t trace) assign(to name, value ast.Node, around []ast.Node) {
-	if t.counted == Possible && t.isKnown(value, around) {
+	if t.counted >= Possible && t.isKnown(value, around) {
 		t.known[to] = true
 	}
 	if to.isValue() && (makesContainer(value) || t.returnsContainer(value, around)) {
@@ -274,7 +275,7 @@ func (t trace) reads(n ast.Node, around []ast.Node) bool {
 		return true
 	case qualified && t.isEmbedded(f.X):
 		return false
-	case t.counted == Possible && t.isUnknown(call, around):
+	case t.counted >= Possible && t.isUnknown(call, around):
 		return !slices.ContainsFunc(call.Args, t.isEmbedded)
 	case t.isImported(call.Fun, around):
 		return IsRead(call) && !slices.ContainsFunc(call.Args, t.isEmbedded)

@@ -82,7 +82,7 @@ func (a *App) Build(p *recipes.Play) error {
 	store, get := a.Store, a.Getter
 	h.Do(store.Get("conf")) // yes
 	h.Do(get()) // yes
-	h.Do(fmt.Sprint(len(a.Name), rand.Int()), clock.Now().UTC(), a.Timeout.String()) // no
+	h.Do(fmt.Sprint(len(a.Name), rand.Int()), os.Getenv("USER"), clock.Now().UTC(), a.Timeout.String()) // no
 	h.Do(a.label(), os.Hostname(), string(a.Name), templates.ReadFile("conf")) // no
 	for _, host := range recipes.Must(p.Inventory.Group("db")) {
 		h.Do(host.Var("port")) // no

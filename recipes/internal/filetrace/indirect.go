@@ -87,7 +87,7 @@ func (t trace) holdsInField(n ast.Node, around []ast.Node) bool {
 // fillByCall follows a call of another package, as in io.Copy(buffer, file) or buffer.Write(text).
 func (t trace) fillByCall(call *ast.CallExpr, around []ast.Node) {
 	word := lastWord(call.Fun)
-	mayLoad := t.counted == Possible && t.isUnknown(call, around)
+	mayLoad := t.counted >= Possible && t.isUnknown(call, around)
 	if keepsResult(around) && !mayLoad || storesNothing().MatchString(word) {
 		return
 	}

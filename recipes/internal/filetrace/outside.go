@@ -8,33 +8,30 @@ import (
 )
 
 // A file may also reach a step through a library's own variables, or through the environment. The source does not
-// show which libraries share those, so they all count as one variable.
+// show which libraries share their variables, so they all count as one variable.
 
-// These words are not valid identifiers.
-const (
-	outside = "(outside)" // that variable
-	shared  = "(shared)"  // a library's function has filled it, so a method of any unknown value may return the file
-)
+// outside is the word of that variable. It is not a valid identifier.
+const outside = "(outside)"
 
 var (
 	// statelessPackage matches the import paths that may read a file, but do not keep it.
 	statelessPackage = lazyregexp.New(`^(archive|bufio|compress|crypto|hash|html|io|net|os|syscall|text)(/|$)`)
+
+	// setsUp matches the calls that may keep a file although they also return a value.
+	setsUp = lazyregexp.New(`Config|Init|[lL]oad|New|Open|Parse|Read|Setup`)
 
 	readsEnvironment = lazyregexp.New(`^os\.(Environ|ExpandEnv|Getenv|LookupEnv)$`)
 )
 
 // fillOutside follows a call in a build that may leave a file there.
 func (t trace) fillOutside(call *ast.CallExpr, around []ast.Node) {
-	if t.counted != Possible || !t.inBuild(around) || storesNothing().MatchString(lastWord(call.Fun)) {
+	if t.counted < Possible || !t.inBuild(around) || storesNothing().MatchString(lastWord(call.Fun)) {
 		return
 	}
 	passesFile := slices.ContainsFunc(call.Args, func(arg ast.Expr) bool { return t.holds(arg, around) })
-	mayLoad := passesFile || !loadsNothing().MatchString(lastWord(call.Fun))
-	switch {
-	case mayLoad && t.callsLibrary(call, around):
-		t.holders[name{word: outside}] = true
-		t.holders[name{word: shared}] = true
-	case mayLoad && t.callsUnknownValue(call, around), passesFile && typeName(call.Fun) == "os.Setenv":
+	word := lastWord(call.Fun)
+	mayLoad := passesFile || setsUp().MatchString(word) || !keepsResult(around) && !loadsNothing().MatchString(word)
+	if mayLoad && t.callsLibrary(call, around) {
 		t.holders[name{word: outside}] = true
 	}
 }
@@ -47,7 +44,8 @@ func (t trace) holdsOutside(n ast.Node, around []ast.Node) bool {
 
 // usesOutside is like holdsOutside, for any code.
 func (t trace) usesOutside(n ast.Node, around []ast.Node) bool {
-	if !t.holders[name{word: outside}] {
+	filled := t.holders[name{word: outside}]
+	if !filled && t.counted != WithEnvironment {
 		return false
 	}
 	if t.outsideUsers[t.of(n, around)] && !t.isImported(n, around) {
@@ -55,10 +53,12 @@ func (t trace) usesOutside(n ast.Node, around []ast.Node) bool {
 	}
 	switch n := n.(type) {
 	case *ast.CallExpr:
-		reaches := t.callsLibrary(n, around) || t.holders[name{word: shared}] && t.callsUnknownValue(n, around)
-		return readsEnvironment().MatchString(typeName(n.Fun)) || reaches && t.mayGiveValue(n, around)
+		if readsEnvironment().MatchString(typeName(n.Fun)) {
+			return t.counted == WithEnvironment
+		}
+		return (t.callsLibrary(n, around) || t.callsUnknownValue(n, around)) && t.mayGiveValue(n, around)
 	case *ast.SelectorExpr:
-		return t.isLibrary(n.X, around) && !loadsNothing().MatchString(n.Sel.Name) && mayBeVariable(n, around[len(around)-1])
+		return filled && t.isLibrary(n.X, around) && !loadsNothing().MatchString(n.Sel.Name) && mayBeVariable(n, around[len(around)-1])
 	}
 	return false
 }

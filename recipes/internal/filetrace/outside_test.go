@@ -27,12 +27,11 @@ func TestFileOutsideThePackage(t *testing.T) {
 		{`lib.Init("conf")`, `h.Do(version())`, true},
 		{`lib.Init("conf")`, `return lib.Install(h)`, true},
 		{`lib.Init("conf")`, `var c Config; lib.Unmarshal(&c); h.Do(c)`, true},
-		{`lib.Init("conf"); v := os.Getenv("VERSION")`, `h.Do(v)`, true},
-		{`a.Loader.Apply()`, `h.Do(os.Getenv("VERSION"))`, true},
+		{`found, _ := lib.Load("conf")`, `h.Do(lib.Get("version"))`, true},
 		{`lib.Set("version", raw)`, `h.Do(lib.Get("version"))`, true},
-		{`os.Setenv("VERSION", string(raw))`, `h.Do(os.ExpandEnv("$VERSION"))`, true},
 
 		{`h.Do(a.Store.Get("conf"))`, `h.Do(a.Store.Get("conf"))`, false},
+		{`h.Do(lib.Quote("a"))`, `h.Do(lib.Quote(r.Stdout))`, false},
 		{``, `h.Do(lib.Get("version"), os.Getenv("VERSION"))`, false},
 		{`lib.Info("building"); a.Role(h); os.Setenv("A", "b")`, `h.Do(lib.Get("version"))`, false},
 		{`lib.Init("conf")`, `h.Do(home, initial, lib.Task{})`, false},
@@ -43,6 +42,18 @@ func TestFileOutsideThePackage(t *testing.T) {
 		got := found[Call{File: "app.go", Line: 7, After: true}]
 		if got != c.want || len(found) == 0 {
 			t.Errorf("%s, then %s: got %v", c.build, c.after, found)
+		}
+	}
+}
+
+func TestFileInTheEnvironment(t *testing.T) {
+	for after, holds := range map[string]bool{`h.Do(v)`: true, `h.Do(os.ExpandEnv("$VERSION"))`: true, `h.Do(home)`: false} {
+		source := fmt.Appendf(nil, aroundAfter, `lib.Init("conf"); v := os.Getenv("VERSION")`, after)
+		for reads, want := range map[Reads]bool{Possible: false, WithEnvironment: holds} {
+			got := Calls(map[string][]byte{"app.go": source}, reads)[Call{File: "app.go", Line: 7, After: true}]
+			if got != want {
+				t.Errorf("%s, with reads %v: got %v", after, reads, got)
+			}
 		}
 	}
 }

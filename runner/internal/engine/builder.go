@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/localos/fileaccess"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/recipes"
@@ -60,11 +61,10 @@ type builder struct {
 	sideBuilt       bool // the running build is not the latest
 	writeBacks      writeBacks
 	restores        restores
-	readingBuilds   int           // in a row; see reads.go
-	observing       bool          // builds have [program.Outline.Access]
-	fileless        bool          // the running build needs no comparison; see sourceless.go
-	uncompared      error         // why the running build was not compared after a write; see unbuildable.go
-	rewritten       stepid.Values // see [comparison.keepValues]
+	readingBuilds   int             // in a row; see reads.go
+	access          fileaccess.Kind // see [builder.observe]
+	uncompared      error           // why the running build was not compared after a write; see unbuildable.go
+	rewritten       stepid.Values   // see [comparison.keepValues]
 
 	awaited        map[string]string  // hosts that did not respond, and the stage that will create each
 	postponed      map[[2]string]bool // facts that were reported as waiting, by host and name
@@ -84,9 +84,8 @@ func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *build
 
 func (b *builder) build(known recipes.Facts) (play *recipes.Play, err error) {
 	b.guarded(func() { play, err = b.countReads(known) })
-	if err == nil && !b.observing && b.needsObserving(play) {
-		b.observing = true
-		return b.build(known)
+	if err == nil {
+		program.OutlineOf(play.Context()).Access = b.access
 	}
 	return play, err
 }
@@ -106,12 +105,14 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 		b.checkAwaited(ctx)
 		play, err = b.play(ctx) // the running build has to be the latest
 	}
+	if err == nil {
+		play, err = b.observe(ctx, play)
+	}
 	var reads bool
 	if err == nil {
 		play, reads, err = b.confirmReads(ctx, play)
 	}
 	if err == nil {
-		b.fileless = !reads && b.mayBeFileless(play)
 		play, err = b.pauseAhead(ctx, play)
 	}
 	if err != nil {

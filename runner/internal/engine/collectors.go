@@ -14,7 +14,7 @@ import (
 
 // A program may collect results in functions of After, and another build may reset those. If it was only made
 // for a comparison, the [kept.Guard] takes that back. That leaves the builds that continue the run, and results
-// outside the recipe, which the guard cannot see. For those, the functions of one more build get the results.
+// outside the recipe, which only the source shows. For those, the functions of one more build get the results.
 //
 // Invariant: the run fails if results are known to be reset, and cannot be restored.
 
@@ -25,7 +25,6 @@ type collected struct {
 	stages int                  // that those are from
 
 	compared bool // there has been a build that does not run
-	exposed  bool // such a build has followed that of a function without source, which has been called
 	intact   bool // there has been no build and no call since the results were restored
 }
 
@@ -34,7 +33,7 @@ func (c *collected) take(play *recipes.Play, stages int) {
 	for ; c.stages < stages; c.stages++ {
 		for _, fn := range inOrderOfCalls(calledIn(play, c.stages)) {
 			c.called = append(c.called, fn)
-			c.intact = c.intact && fn.Source != nil && fn.Source.Reset == program.ResetNone
+			c.intact = c.intact && sourceOf(fn).Reset == program.ResetNone
 		}
 	}
 }
@@ -81,26 +80,18 @@ func (b *builder) buildToCompare(known recipes.Facts) (*recipes.Play, error) {
 // endComparison gives the program its results again.
 func (b *builder) endComparison() {
 	c := &b.collected
-	b.noteExposed()
+	b.warnOfUnseenReset()
 	if c.compared && !c.intact && !b.outdated {
 		b.restore(false)
 	}
 	c.Revert()
 }
 
-func (b *builder) noteExposed() {
-	c := &b.collected
-	c.exposed = c.exposed || c.compared && b.sideBuilt && slices.ContainsFunc(c.called, lacksSource)
-}
-
-func lacksSource(fn *program.AfterFunc) bool { return fn.Source == nil }
-
 // restoreAtEnd makes up for the builds that have continued the run. Until now, those had to
 // stay the latest, since a recipe may keep its steps and handlers in its own fields.
 func (b *builder) restoreAtEnd() {
 	c := &b.collected
 	c.Keep()
-	b.noteExposed()
 	switch {
 	case c.Lost():
 		b.restore(true)
@@ -134,11 +125,6 @@ func (b *builder) restore(lost bool) {
 			fillsOldValue := renewed[old] == nil && (guarded || s.Reset == program.ResetReplaces)
 			switch {
 			case guarded && !lost: // the guard will revert this build
-			case lacksSource(old) && !lost:
-				if s.Collects || failsNow || renewed[old] == nil {
-					b.run.events.Warn(warning.AfterVariable.Labelf("%s: hrun lacks the source of this function of After, and has called it again after another Build; "+
-						"if it keeps results for your program, %s", old.Line, lockHint))
-				}
 			case s.Collects && (failsNow || fillsOldValue):
 				b.failToRestore(old)
 			case s.Reset == program.ResetSome && !guarded && !c.Unprotected():
@@ -163,23 +149,16 @@ const (
 	lockHint  = "collect results in fields of a recipe that has no lock"
 )
 
-// toRestore returns the functions whose source shows a reset, or is missing. If the recipe has lost results, it also
-// returns any other that may have kept them.
+// toRestore returns the functions whose source shows a reset. If the recipe has lost results, it also returns
+// any other that may have kept them.
 func (b *builder) toRestore(lost bool) (due []*program.AfterFunc) {
-	showsReset := func(fn *program.AfterFunc) bool {
-		reset := sourceOf(fn).Reset
-		return reset != program.ResetNone && reset != program.ResetMaybe
-	}
-	exposed := b.collected.exposed || slices.ContainsFunc(b.collected.called, showsReset) // restore builds too
 	for _, fn := range b.collected.called {
 		switch s := sourceOf(fn); {
 		case s.Reset == program.ResetMaybe && !lost:
 			if !b.collected.Collected() && !b.collected.Unprotected() {
 				b.run.events.Warn(warning.AfterVariable.Labelf("%s: another build may have reset what this function of After has collected; %s", fn.Line, resetHint))
 			}
-		case lacksSource(fn) && exposed && !lost && b.collected.Unprotected():
-			b.run.events.Warn(warning.AfterVariable.Labelf("%s: Build has run again, and hrun cannot restore any results that this function of After keeps outside the recipe; %s", fn.Line, lockHint))
-		case s.Reset != program.ResetNone, lacksSource(fn) && exposed, lost && (fn.Source == nil || s.Collects && !s.AddsUp):
+		case s.Reset != program.ResetNone, lost && (fn.Source == nil || s.Collects && !s.AddsUp):
 			due = append(due, fn)
 		}
 	}

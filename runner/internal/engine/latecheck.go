@@ -57,17 +57,23 @@ func (l *lateCheck) verify(ctx context.Context) error {
 		return fn.Source == nil || fn.HoldsFile.MayHideRead()
 	})
 	if hidesReads && (l.late.written || len(l.inputWrites()) > 0) {
-		l.reads = l.probeForHiddenReads()
+		l.reads = l.probeForReads()
 	}
 	l.collected.Revert()
 	if l.reads && l.skipped {
 		l.takeBaseline()
 	}
 	l.reportUntestable()
+	l.refuseUnrepeatedReads()
 	added, gone := l.differ(l.late.changed, l.suspect)
 	ownAdded, ownGone := l.ownDifference(added)
 	added, gone = added.With(ownAdded), gone.With(ownGone)
 	stale := l.confirm(ctx, added.With(gone))
+	counted := len(stale.Within(gone)) == 0 && l.late.onlyCounts(stale, l.values(l.old))
+	if len(stale) == 0 {
+		stale = l.outdatedLate(ctx, added)
+		counted = false
+	}
 	if len(l.dropped) > 0 {
 		l.run.events.Warn(warning.LocalFile.Labelf("%s has run with the old local files; with the new ones, the recipe leaves it out", l.dropped.Step()))
 	}
@@ -77,7 +83,6 @@ func (l *lateCheck) verify(ctx context.Context) error {
 			l.standing.doubt(at)
 		}
 	}
-	counted := len(stale.Within(gone)) == 0 && l.late.onlyCounts(stale, l.values(l.old))
 	if len(stale) == 0 || counted || ctx.Err() != nil {
 		return nil
 	}
@@ -101,7 +106,7 @@ func (l *lateCheck) ownDifference(earlier stepid.Values) (added, gone stepid.Val
 	}
 	rewritten := added.FromLinesOf(l.values(first))
 	if len(l.changes) == 1 && len(rewritten) > 0 {
-		l.late.count(rewritten, l.values(l.old))
+		l.late.count(rewritten, l.values(l.old).With(earlier))
 	}
 	return added.Without(rewritten), gone.OutsideLinesOf(l.values(all))
 }

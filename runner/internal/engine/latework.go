@@ -5,6 +5,7 @@ import (
 	"maps"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/cachedfile"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/recipes"
 )
@@ -23,6 +24,8 @@ type lateWork struct {
 	written bool       // an earlier stage of it has [comparison.inputWrites]
 	spare   *sideBuild // see [builder.needsSpare]
 	changed *sideBuild // from after the last change in an earlier stage; may be nil
+
+	files cachedfile.Snapshot // of [program.Outline.ReadPaths], if a stage may change them
 
 	counted map[string]bool // the new words of a file that the recipe rewrites from its old content; nil without one
 }

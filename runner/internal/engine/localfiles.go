@@ -37,12 +37,6 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	}
 	c.checkCaches()
 	c.collected.EndStage()
-	if len(c.changes) > 0 {
-		c.facts.Add(program.PastHost, program.LocalChangesFact, rand.Text())
-	}
-	if len(c.changes) > 0 && c.fileless {
-		return false, c.compareBranches(ctx)
-	}
 	if len(c.changes) == 0 && c.late.changed == nil && !c.hasReplacedPair() {
 		c.finishOfStage()
 		calls := c.lateCalls()
@@ -51,6 +45,9 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 		return false, nil
 	}
 	check := c.newLateCheck()
+	if len(c.changes) > 0 {
+		c.facts.Add(program.PastHost, program.LocalChangesFact, rand.Text())
+	}
 	paused := c.finishOfStage()
 	c.conceal(paused)
 	c.checkKept()
@@ -60,7 +57,7 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	if len(c.changes) == 0 {
 		return false, check.verify(ctx)
 	}
-	c.branches = slices.DeleteFunc(c.branches, check.skips)
+	c.branches = slices.DeleteFunc(slices.Concat(c.branches, check.nestedBranches()), check.skips)
 	outdated, err = c.compare(ctx)
 	if err == nil {
 		err = check.verify(ctx)
@@ -131,6 +128,10 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 	if c.newOnly && outline.MayReset && !c.mayHaveUnseenFiles() {
 		return false, nil
 	}
+	if c.newOnly && c.avoidsLastBuild() {
+		c.warnOfUnseenFiles()
+		return false, nil
+	}
 	c.readBaseline()
 	c.listed = c.all.With(c.rest)
 	c.all = maps.Clone(c.listed)
@@ -173,15 +174,14 @@ func (c *comparison) staleError(stale stepid.Values) error {
 		"make the file in an earlier stage, or read it in Host.After; to use the old content, read it outside Build", stale.Step(), c.done[c.at].Name)
 }
 
-// branchesNow calls the functions of the branches again.
-func (c *comparison) branchesNow() stepid.Values {
-	values := stepid.Values{}
+// stepsOfBranches calls their functions again.
+func (c *comparison) stepsOfBranches() (steps []stepid.Step) {
 	c.collected.Isolate(func() {
 		for _, branch := range c.branches {
-			values.Add(branch.Again(), c.run.started)
+			steps = append(steps, branch.Again()...)
 		}
 	})
-	return values
+	return steps
 }
 
 func (c *comparison) warnOfIgnored(steps stepid.Values) {
@@ -331,6 +331,7 @@ func (c *comparison) lastingDifference(ctx context.Context) (difference, error) 
 	if !c.matters(d) {
 		return d, nil
 	}
+	varying := d.stale
 	for range stepid.Confirmations(ctx) {
 		again, err := c.difference()
 		if err != nil || ctx.Err() != nil {
@@ -341,6 +342,10 @@ func (c *comparison) lastingDifference(ctx context.Context) (difference, error) 
 		if !c.matters(d) {
 			break
 		}
+	}
+	if len(d.stale)+len(c.rewritten) == 0 {
+		listed := c.outdatedListed(ctx, varying)
+		d.stale = listed.With(c.outdatedBranches(ctx, varying))
 	}
 	return d, nil
 }
@@ -385,7 +390,7 @@ func (c *comparison) difference() (d difference, err error) {
 			return d, &fs.PathError{Op: "open", Path: file, Err: fs.ErrNotExist}
 		}
 	}
-	current = current.With(c.branchesNow())
+	current.Add(c.stepsOfBranches(), c.run.started)
 	d.own = d.own.Without(c.early.withheld)
 	d.stale, d.earlier = current.Without(c.all).Without(c.early.withheld), len(ran.Without(c.all)) > 0
 	all := ran.With(later)

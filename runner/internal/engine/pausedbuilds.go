@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/localos/fileaccess"
 	"github.com/hrun-dev/hrun/internal/localos/readcount"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/pausedbuild"
@@ -42,10 +41,9 @@ type pausedBuild struct {
 	play  *recipes.Play // nil if the build has failed
 }
 
-func (b *builder) countReadsOf(p *pausedBuild, part func()) {
-	var read bool
-	access := b.observe(func() { read = readcount.MayRead(part) })
-	p.reads = p.reads || read || access >= fileaccess.Reads
+func (p *pausedBuild) countReads(part func()) {
+	read := readcount.MayRead(part)
+	p.reads = p.reads || read
 }
 
 // beforeStage implements [schedule.Scheduler.Starting].
@@ -57,7 +55,7 @@ func (b *builder) beforeStage(s *recipes.Stage) {
 	b.running = s
 	b.restores.since = time.Now()
 	b.watchCaches(at)
-	if !b.pauses(b.last) || b.fileless {
+	if !b.pauses(b.last) {
 		return
 	}
 	if b.mayChangeFiles(b.last, at) {
@@ -93,7 +91,7 @@ func (b *builder) startPauses(play *recipes.Play, at int, later []*recipes.Stage
 // pauseAhead starts the builds for the first local stage, if that has late functions, and returns a newer play to
 // run. Those functions may use what the latest build has set in a package variable.
 func (b *builder) pauseAhead(ctx context.Context, play *recipes.Play) (*recipes.Play, error) {
-	if !b.pauses(play) || b.fileless || b.paused.unsafe || !program.OutlineOf(play.Context()).Hides() {
+	if !b.pauses(play) || b.paused.unsafe || !program.OutlineOf(play.Context()).Hides() {
 		return play, nil
 	}
 	at := b.nextLocalStage(play)
@@ -171,7 +169,7 @@ func (b *builder) tryPause(play *recipes.Play, at int) []pausedbuild.Matcher {
 		var matches, safe bool
 		trial := &pausedBuild{}
 		b.guarded(func() {
-			b.countReadsOf(trial, func() { matches, safe = b.spec(play, trial, match).Try(lockPatience, b.localChanges()) })
+			trial.countReads(func() { matches, safe = b.spec(play, trial, match).Try(lockPatience, b.localChanges()) })
 		})
 		if !trial.reads && b.late.changed == nil { // the running build has only overlapped with another read
 			b.late.reads = false
@@ -228,7 +226,7 @@ func (b *builder) advanceTo(paused *pausedBuild, match pausedbuild.Matcher) (arr
 	defer b.collected.Revert()
 	b.guarded(func() {
 		paused.redo()
-		b.countReadsOf(paused, func() { arrived = paused.Advance(match, b.localChanges()) })
+		paused.countReads(func() { arrived = paused.Advance(match, b.localChanges()) })
 	})
 	paused.redo = b.collected.Redo()
 	return arrived
@@ -246,7 +244,7 @@ func (b *builder) finish(paused *pausedBuild) *sideBuild {
 			b.copyFacts(paused.facts)
 			paused.redo()
 		}
-		b.countReadsOf(paused, func() { paused.Finish(b.localChanges()) })
+		paused.countReads(func() { paused.Finish(b.localChanges()) })
 	})
 	b.paused.unsafe = b.paused.unsafe || paused.Released()
 	if paused.Released() || paused.play == nil {

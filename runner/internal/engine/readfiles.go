@@ -5,6 +5,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/localos/filestamp"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/cachedfile"
 	"github.com/hrun-dev/hrun/recipes"
 )
 
@@ -15,6 +16,9 @@ type readFiles map[string]filestamp.Stamp
 // watchReads takes a build before its stages run.
 func (b *builder) watchReads(play *recipes.Play) {
 	outline := program.OutlineOf(play.Context())
+	if outline.Hides() || b.nextLocalStage(play) < len(play.Stages) {
+		b.late.files = cachedfile.SnapshotOf(outline.ReadPaths())
+	}
 	if !outline.Hides() {
 		return
 	}

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/localos/fileaccess"
 	"github.com/hrun-dev/hrun/internal/localos/readcount"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/localuse"
@@ -23,32 +22,17 @@ const enoughReadingBuilds = 6
 func (b *builder) countReads(known recipes.Facts) (play *recipes.Play, err error) {
 	b.readingBuilds++
 	started := time.Now()
-	build := func() int64 {
+	read := readcount.MayReadMore(func() int64 {
 		play, err = b.plainBuild(known)
 		if err != nil {
 			return 0
 		}
 		return bytesOfUploads(play, started)
-	}
-	var read bool
-	access := b.observe(func() { read = readcount.MayReadMore(build) })
-	if !read && access < fileaccess.Reads {
+	})
+	if !read {
 		b.readingBuilds = 0
 	}
-	if err == nil {
-		program.OutlineOf(play.Context()).Access = access
-	}
 	return play, err
-}
-
-// observe calls a function. A trace shows the listings and empty files that the counters miss, but it affects
-// the whole process. So observe returns [fileaccess.None] until the run needs one.
-func (b *builder) observe(fn func()) fileaccess.Kind {
-	if b.observing {
-		return fileaccess.Observe(fn)
-	}
-	fn()
-	return fileaccess.None
 }
 
 // bytesOfUploads returns how much file.Local has read for the uploads of a play since some time.
@@ -79,15 +63,6 @@ func (b *builder) probeForReads() bool {
 	return b.readingBuilds > 0
 }
 
-// probeForHiddenReads is like probeForReads, but also finds a listing in code outside the recipe's source.
-func (b *builder) probeForHiddenReads() bool {
-	if !b.observing && b.readingBuilds < enoughReadingBuilds {
-		b.observing = true
-		b.readingBuilds = max(b.readingBuilds, 1)
-	}
-	return b.probeForReads()
-}
-
 // confirmReads calls probeForReads before a play runs, since a later build may skip the reads. It undoes what
 // the extra builds have collected. A play with late functions must be the latest build, so it builds that again.
 func (b *builder) confirmReads(ctx context.Context, play *recipes.Play) (toRun *recipes.Play, reads bool, err error) {
@@ -103,14 +78,10 @@ func (b *builder) confirmReads(ctx context.Context, play *recipes.Play) (toRun *
 	return play, reads, err
 }
 
-// dependsOnReads reports whether reads decide [builder.fileless], or a step after a local stage has a value from
-// code that may read a file.
+// dependsOnReads reports whether a step after a local stage has a value from code that may read a file.
 func (b *builder) dependsOnReads(play *recipes.Play) bool {
 	if !b.pauses(play) {
 		return false
-	}
-	if b.mayBeFileless(play) && len(b.done) == 0 {
-		return true
 	}
 	for at := b.nextLocalStage(play) + 1; at < len(play.Stages); at++ {
 		if inGo(play.Stages[at]) && slices.ContainsFunc(stepsOf(play, at), mayHideRead) {

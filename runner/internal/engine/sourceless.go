@@ -4,53 +4,65 @@ import (
 	"context"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/localos/fileaccess"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/recipes"
 )
 
 // Without the source of a function of After, hrun cannot tell whether another build resets what that has
-// collected, or whether another call adds to it.
-//
-// Invariant: if such a recipe uses no files, no build is made for a comparison. Otherwise its functions get their
-// results again after each comparison; see [builder.restore].
+// collected. Calling it again is no remedy, since it may add to a list or wait for a channel.
 
-// needsObserving reports whether only [fileaccess] can tell if a play depends on files that the run may change.
+// observe finds out how a play without source uses files, and returns a newer play to run. The result also has
+// what hrun itself does in a build, such as the search for Ansible's plugins.
+func (b *builder) observe(ctx context.Context, play *recipes.Play) (*recipes.Play, error) {
+	if !b.needsObserving(play) {
+		return play, nil
+	}
+	b.collected.Keep()
+	b.guarded(func() {
+		b.access = fileaccess.Observe(func() { _, _ = b.plainBuild(b.facts) }) // the next build reports an error
+	})
+	b.collected.Revert()
+	return b.play(ctx)
+}
+
+// needsObserving reports whether only [fileaccess] can tell if a play depends on files that the run may change. Once a
+// stage has run, another build would call its functions of After again.
 func (b *builder) needsObserving(play *recipes.Play) bool {
-	if !b.changesLocalFiles(play) {
-		return false
-	}
 	outline := program.OutlineOf(play.Context())
-	return outline.LacksSource || b.nextLocalStage(play) < len(play.Stages) && !outline.HasSource()
+	return len(b.done) == 0 && b.pauses(play) && b.nextLocalStage(play) < len(play.Stages) && (outline.LacksSource || !outline.HasSource())
 }
 
-// mayBeFileless reports whether a play is from such a recipe, provided that its build has read no data either.
-func (b *builder) mayBeFileless(play *recipes.Play) bool {
-	outline := program.OutlineOf(play.Context())
-	wasSoFar := len(b.done) == 0 || b.fileless
-	return wasSoFar && b.observing && outline.LacksSource && outline.Access == fileaccess.None
+// unseenCollector returns a function without source that may keep results outside the recipe, or nil.
+func (c *collected) unseenCollector() *program.AfterFunc {
+	i := slices.IndexFunc(c.called, func(fn *program.AfterFunc) bool { return fn.Source == nil && sourceOf(fn).Collects })
+	if i < 0 || c.Collected() || c.Unprotected() {
+		return nil
+	}
+	return c.called[i]
 }
 
-// compareBranches replaces [comparison.compare] for that recipe, since its functions may read files themselves.
-func (c *comparison) compareBranches(ctx context.Context) error {
-	c.branches = slices.DeleteFunc(c.branches, c.lateCalls().skips)
-	ran := stepid.Values{}
-	for _, branch := range c.branches {
-		ran.Add(branch.Ran, c.run.started)
+// avoidsLastBuild reports whether a build after the last stage is more likely to lose results than to add stages.
+func (c *comparison) avoidsLastBuild() bool {
+	outline := program.OutlineOf(c.last.Context())
+	return outline.LacksSource && (outline.Access == fileaccess.None || c.collected.unseenCollector() != nil)
+}
+
+func (c *comparison) warnOfUnseenFiles() {
+	if c.changesForOthers() || program.OutlineOf(c.last.Context()).Access == fileaccess.Lists {
+		c.run.events.Warn(warning.LocalFile.Labelf("the recipe does not see the files that stage %s has made, since another build might reset "+
+			"what a function of After has collected; to use them, add a later stage even while they are missing", c.done[c.at].Name))
 	}
-	stale := c.branchesNow().Without(ran)
-	if len(stale) == 0 {
-		return nil
+}
+
+// warnOfUnseenReset follows the comparison after a stage.
+func (b *builder) warnOfUnseenReset() {
+	if !b.collected.compared || !b.sideBuilt {
+		return
 	}
-	for range stepid.Confirmations(ctx) {
-		stale = stale.Within(c.branchesNow())
-		if len(stale) == 0 {
-			return nil
-		}
+	if fn := b.collected.unseenCollector(); fn != nil {
+		b.run.events.Warn(warning.AfterVariable.Labelf("%s: Build has run again, and hrun lacks the source of this function of After; "+
+			"if that collects results outside the recipe, %s", fn.Line, resetHint))
 	}
-	if ctx.Err() != nil {
-		return nil
-	}
-	return c.staleError(stale)
 }

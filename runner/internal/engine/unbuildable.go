@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/localos/fileaccess"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
@@ -76,8 +77,8 @@ func (c *comparison) inputWrites() []converge.LocalChange {
 
 // noteUncompared takes steps that have run after such a write.
 func (c *comparison) noteUncompared(steps []stepid.Step) {
-	// A build with source is not observed, so it may have read an empty file or a listing.
-	mayRead := c.late.reads || program.OutlineOf(c.last.Context()).HasSource()
+	// The counters miss an empty file and a listing. Without source any step would count, so that needs evidence.
+	mayRead := c.late.reads || c.access == fileaccess.Reads || program.OutlineOf(c.last.Context()).HasSource()
 	steps = c.used(steps)
 	i := slices.IndexFunc(steps, func(s stepid.Step) bool {
 		task, _ := s.FileUse.Task.(tasks.Task)

@@ -1,0 +1,89 @@
+package stepid
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"strings"
+)
+
+// A step with a random value, or with the keys of a map in any order, has other [Values] in each build. Its words
+// still show whether a file has changed too.
+
+// Words counts those of each line of a recipe.
+type Words map[datum]int
+
+// WordsOf leaves out the times of the clock. The number of items in a text counts as a word, so that a removal shows.
+func WordsOf(steps []Step, clock Clock) Words {
+	words := Words{}
+	for _, s := range steps {
+		for _, text := range s.Timeless().Texts {
+			text = clock.remove(text)
+			for _, word := range append(wordOrSign().FindAllString(text, -1), itemsIn(text)) {
+				for _, part := range endsOf(word) {
+					words[datum{host: s.Host, line: s.Line, text: part}]++
+				}
+			}
+		}
+	}
+	return words
+}
+
+// endsOf returns a word, and the ends of a long one, which may be a digest with a random value attached.
+func endsOf(word string) []string {
+	const size = 16 // more than the time in an ID such as a ULID
+	if len(word) <= 2*size {
+		return []string{word}
+	}
+	return []string{word, word[:size], word[len(word)-size:]}
+}
+
+func itemsIn(text string) string {
+	return fmt.Sprint(len(strings.Fields(text))+strings.Count(text, ","), " items")
+}
+
+// DropOld removes the words that old has at least as often.
+func (w Words) DropOld(old Words) {
+	maps.DeleteFunc(w, func(word datum, n int) bool { return n <= old[word] })
+}
+
+// DropCounted removes those with a part from [Values.NewWords].
+func (w Words) DropCounted(counted map[string]bool) {
+	for word := range w {
+		for _, part := range lettersOrDigits().FindAllString(word.text, -1) {
+			if counted[part] {
+				delete(w, word)
+			}
+		}
+	}
+}
+
+// KeepEqual removes those that other has more or less often.
+func (w Words) KeepEqual(other Words) {
+	maps.DeleteFunc(w, func(word datum, n int) bool { return n != other[word] })
+}
+
+// Confirm keeps those that each further build has equally often.
+func (w Words) Confirm(ctx context.Context, build func() Words) {
+	if len(w) == 0 {
+		return
+	}
+	for range Confirmations(ctx) {
+		w.KeepEqual(build())
+		if len(w) == 0 {
+			return
+		}
+	}
+	if ctx.Err() != nil {
+		clear(w)
+	}
+}
+
+// Lines returns those of some values that are from the lines of the words.
+func (w Words) Lines(of Values) Values {
+	lines := Values{}
+	for word := range w {
+		lines[word] = word.text
+	}
+	return of.FromLinesOf(lines)
+}

@@ -1,0 +1,105 @@
+package engine
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/hrun-dev/hrun/internal/program/stepid"
+)
+
+// A step with a random value differs in each build, so a comparison of its values cannot show an old file.
+//
+// Invariant: such a step is out of date if all new builds give it a new word, or if its source shows that it
+// uses a file which has changed since its build.
+
+// varyingWork is some work whose values have differed in a new build, but not in the same way in all of them.
+type varyingWork struct {
+	values stepid.Values
+	ran    []stepid.Step
+	spare  []stepid.Step // from another build with the old files; may be nil
+
+	// rebuild makes a new build, and returns a function that gets the work from it.
+	rebuild func() func() []stepid.Step
+}
+
+// outdatedAmong returns the values of the lines that are out of date.
+func (c *comparison) outdatedAmong(ctx context.Context, v varyingWork) stepid.Values {
+	ran := v.values.OnLines(v.ran)
+	if len(ran) == 0 {
+		return nil
+	}
+	clock := stepid.NewClock(c.run.started, time.Now().Add(time.Minute)) // the builds below take some time
+	wordsOf := func(steps []stepid.Step) stepid.Words { return stepid.WordsOf(v.values.OnLines(steps), clock) }
+	first := v.rebuild()
+	now := first()
+	words := wordsOf(now)
+	words.DropOld(wordsOf(ran))
+	words.DropOld(wordsOf(v.spare))
+	words.DropCounted(c.late.counted)
+	varying := words.Lines(v.values)
+	words.Confirm(ctx, func() stepid.Words { return wordsOf(v.rebuild()()) })
+	if len(words) > 0 {
+		words.KeepEqual(wordsOf(first())) // a word may follow the age of its build
+	}
+	outdated := c.withChangedFile(varying.OnLines(ran))
+	outdated.Add(words.Lines(v.values).OnLines(ran), c.run.started) // only the secrets of those steps are sure to be masked
+	return outdated
+}
+
+// withChangedFile returns the values of the steps whose source shows such a file. A salted hash has no other sign of it.
+func (c *comparison) withChangedFile(steps []stepid.Step) stepid.Values {
+	if len(steps) == 0 || len(c.rewritten) > 0 {
+		return stepid.Values{}
+	}
+	unchanged, changed := c.late.files.Compare()
+	values := stepid.Values{}
+	for _, s := range steps {
+		if changed && s.FileUse.InSourceWithout != nil && s.FileUse.InSourceWithout(unchanged).ShowsRead() {
+			values.Add([]stepid.Step{s}, c.run.started)
+		}
+	}
+	return values
+}
+
+// outdatedListed is like outdatedAmong, for the steps that the stage lists.
+func (c *comparison) outdatedListed(ctx context.Context, varying stepid.Values) stepid.Values {
+	if len(varying) == 0 {
+		return nil
+	}
+	name := c.done[c.at].Name
+	rebuild := func() func() []stepid.Step {
+		var steps []stepid.Step
+		b, err := c.sideBuild()
+		for i, left := 0, c.stagesRun()[name]; err == nil && left > 0 && i < len(b.Stages); i++ {
+			if b.Stages[i].Name == name {
+				steps = c.used(c.after(c.changes, listedSteps(b.Play, i)))
+				left--
+			}
+		}
+		return func() []stepid.Step { return steps }
+	}
+	ran := c.used(c.after(c.changes, listedSteps(c.last, c.at)))
+	return c.outdatedAmong(ctx, varyingWork{values: varying, ran: ran, rebuild: rebuild})
+}
+
+// outdatedBranches is like outdatedAmong, for the functions that have made a change themselves.
+func (c *comparison) outdatedBranches(ctx context.Context, varying stepid.Values) stepid.Values {
+	v := varyingWork{values: varying, rebuild: func() func() []stepid.Step { return c.stepsOfBranches }}
+	for _, branch := range c.branches {
+		v.ran = slices.Concat(v.ran, branch.Ran)
+	}
+	return c.outdatedAmong(ctx, v)
+}
+
+// outdatedLate is like outdatedAmong, for the suspects of a [lateCheck].
+func (l *lateCheck) outdatedLate(ctx context.Context, varying stepid.Values) stepid.Values {
+	if len(varying) == 0 {
+		return nil
+	}
+	rebuild := func() func() []stepid.Step {
+		b, _ := l.sideBuild() // a failed build has no work, and so confirms nothing
+		return func() []stepid.Step { return l.flatten(l.workOf(b, l.suspect, sameResults)) }
+	}
+	return l.outdatedAmong(ctx, varyingWork{varying, l.flatten(l.ran), l.flatten(l.old), rebuild})
+}
