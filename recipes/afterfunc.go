@@ -47,6 +47,15 @@ func (h *Host) newAfterFunc(b *branch, source captured.Function) *program.AfterF
 	return fn
 }
 
+// showsRead implements [stepid.Step.Rereads]. B may be nil.
+func (p *Play) showsRead(b *branch) bool {
+	if b == nil {
+		return false
+	}
+	file, line := b.caller.Position()
+	return p.sourceFile(file).functions[line].MayRead
+}
+
 func resetOf(source captured.Function) program.Reset {
 	switch {
 	case source.Lasts:

@@ -258,7 +258,7 @@ func (h *Host) stepsAdded(b *branch, work []Work) (all []stepid.Step) {
 			all = append(all, stepid.Step{
 				Host: h.Name, Title: w.title(), Line: w.caller.Short(), Content: w.content(),
 				Follows: []string{name}, Made: h.madeBy(w), FileUse: h.play.fileUseOf(w), BuiltIn: w.isBuiltIn(),
-				Rescues: w.section.rescues() || w.addedBy.rescues(), YAMLLine: w.inYAML.Short(),
+				Rescues: w.section.rescues() || w.addedBy.rescues(), YAMLLine: w.inYAML.Short(), Rereads: h.play.showsRead(w.branch),
 			})
 		}
 	}

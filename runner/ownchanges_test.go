@@ -75,3 +75,26 @@ func TestAfterWithALockSendsAFileThatItChanges(t *testing.T) {
 		t.Errorf("error: %v", err)
 	}
 }
+
+func TestNestedFunctionComparesTheOldFileWithTheNew(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		return a.onWeb(p, func(h *recipes.Host) {
+			h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error {
+				old, err := os.ReadFile(a.dir + "/dist/app")
+				h.After(h.Task(a.compile("")), func(h *recipes.Host, _ recipes.Result) error {
+					now, err := os.ReadFile(a.dir + "/dist/app")
+					h.Do(file.Content{Path: a.dir + "/out/app", Body: fmt.Sprint("changed: ", string(now) != string(old))})
+					return err
+				})
+				return err
+			})
+		})
+	})
+	a.write("dist/app", "old")
+	_, err := a.client.Apply(t.Context(), a)
+	if err != nil {
+		t.Error(err)
+	}
+	a.expectFile("out/app", "changed: true")
+}

@@ -139,7 +139,7 @@ func TestGoRoleWithAProgramLaterInAPipeline(t *testing.T) {
 	l := newShipperLab(t, delegateAndShipName, "a")
 	l.write("tool", "cat bui*")
 	l.failsForOldFile("out of date", withAppName(piped("hostname | sh tool")))
-	for _, command := range []string{"hostname | cut -d. -f1", "head -c9 /dev/urandom | base64 | tr -d /", "hostname || echo none"} {
+	for _, command := range []string{"hostname | cut -d. -f1", "head -c9 /dev/urandom | od -An -tx1 | fold -w9 | tr -d /", "hostname || echo none"} {
 		l.write("built", "old")
 		l.apply(l.play(withAppName(piped(command))))
 	}

@@ -270,10 +270,13 @@ func (b *builtSteps) gainsWords(w *walker, s *program.Step) bool {
 	if b.latest.work == nil || b.isIn(b.latest.atPlace(b.placeOf(s)), s) || len(b.counterparts(s).steps) == 0 {
 		return false
 	}
+	siblings := b.siblingsOf(s)
 	clock := stepid.NewClock(b.role.at, time.Now().Add(time.Minute)) // the builds below take some time
 	stepsIn := func(l stepList) (all []stepid.Step) {
 		for _, other := range l.atPlace(b.placeOf(s)).steps {
-			all = append(all, stepid.Step{Content: stepid.Of(b.dataOf(l.work, other))})
+			if !siblings[other.Title] {
+				all = append(all, stepid.Step{Content: stepid.Of(b.dataOf(l.work, other))})
+			}
 		}
 		return all
 	}
@@ -298,13 +301,27 @@ func (b *builtSteps) gainsWords(w *walker, s *program.Step) bool {
 	}
 	if len(gained) == 0 {
 		unchanged, changed := b.role.files.Compare()
-		return changed && len(b.role.counts) == 0 && b.work.HoldsFile(s, unchanged)
+		salted := !stepid.OnlyReordered(stepsIn(b.stepList), stepsIn(b.latest))
+		return changed && salted && len(b.role.counts) == 0 && b.work.HoldsFile(s, unchanged)
 	}
 	again := b.callAgain()
 	if !b.readsFile() {
 		gained.DropOld(wordsIn(again))
 	}
 	return len(gained) > 0 && !b.isIn(again, s)
+}
+
+// siblingsOf returns the titles of the other steps of a loop, if the latest build has them too.
+func (b *builtSteps) siblingsOf(s *program.Step) map[string]bool {
+	titles := map[string]bool{}
+	for now := range program.Walk(b.latest.steps...) {
+		titles[now.Title] = true
+	}
+	siblings := map[string]bool{}
+	for _, other := range b.atPlace(b.placeOf(s)).steps {
+		siblings[other.Title] = other.Title != s.Title && titles[other.Title]
+	}
+	return siblings
 }
 
 func (l stepList) atPlace(at value.Place) stepList {

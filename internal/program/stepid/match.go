@@ -23,6 +23,7 @@ type Step struct {
 	Rescues     bool     // it is in Rescue or Rollback
 	ForRescue   bool     // it is a handler that only such steps notify
 	Late        bool     // that function is the user's, so it may hold what the build has read
+	Rereads     bool     // it is a nested function of Host.After whose source shows a read
 
 	// Unmatched says that the recipe uses its result, but that it is not known to be a step that has run.
 	Unmatched bool

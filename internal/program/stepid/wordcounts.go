@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"maps"
 	"strings"
+
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 // A step with a random value, or with the keys of a map in any order, has other [Values] in each build. Its words
@@ -17,7 +19,7 @@ type Words map[datum]int
 func WordsOf(steps []Step, clock Clock) Words {
 	words := Words{}
 	for _, s := range steps {
-		for _, text := range s.Timeless().Texts {
+		for _, text := range s.rewritten(withoutSlowParts).Timeless().Texts {
 			text = clock.remove(text)
 			for _, word := range append(wordOrSign().FindAllString(text, -1), itemsIn(text)) {
 				for _, part := range endsOf(word) {
@@ -27,6 +29,24 @@ func WordsOf(steps []Step, clock Clock) Words {
 		}
 	}
 	return words
+}
+
+// slowParts matches a UUID with a time, and a measured duration. Some of their words outlast [Confirmations].
+var slowParts = lazyregexp.New(`(?i)[\da-f]{8}-[\da-f]{4}-[167][\da-f]{3}-[\da-f]{4}-[\da-f]{12}|(\d+[hm])*\d+\.\d+[µm]?s\b`)
+
+func withoutSlowParts(text string) string { return slowParts().ReplaceAllString(text, "0") }
+
+// OnlyReordered reports whether two lists of steps have the same bytes, as after a loop over a map.
+func OnlyReordered(a, b []Step) bool {
+	count := func(steps []Step) (n [256]int) {
+		for _, s := range steps {
+			for _, c := range []byte(strings.Join(s.Timeless().Texts, "")) {
+				n[c]++
+			}
+		}
+		return n
+	}
+	return count(a) == count(b)
 }
 
 // endsOf returns a word, and the ends of a long one, which may be a digest with a random value attached.

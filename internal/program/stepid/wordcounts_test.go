@@ -27,3 +27,22 @@ func TestWordsShowAChangeBesideARandomValue(t *testing.T) {
 		})
 	}
 }
+
+func TestWordsLeaveOutValuesFromTheClock(t *testing.T) {
+	clock := NewClock(time.Now(), time.Now())
+	wordsOf := func(text string) Words { return WordsOf([]Step{{Content: Of(text)}}, clock) }
+	words := wordsOf("01a2b3c5-d000-7abc-8def-0123456789ab after 1m2.25s")
+	words.DropOld(wordsOf("01a2b3c4-e000-7abc-8def-0123456789ab after 8.8ms"))
+	if len(words) > 0 {
+		t.Errorf("new words: %v", words)
+	}
+}
+
+func TestOnlyReordered(t *testing.T) {
+	for text, want := range map[string]bool{"b=2a=1": true, "a=1b=3": false} {
+		got := OnlyReordered([]Step{{Content: Of("a=1b=2")}}, []Step{{Content: Of(text)}})
+		if got != want {
+			t.Errorf("%s: got %v", text, got)
+		}
+	}
+}

@@ -28,17 +28,22 @@ func (l *lateCheck) afterOwnWrite(steps []stepid.Step) []stepid.Step {
 // nestedBranches returns those of the functions that may pass such a file to a nested one.
 func (l *lateCheck) nestedBranches() (all []converge.LocalBranch) {
 	for _, fn := range l.called {
-		if !hasNested(fn) || fn.CleansUp || !sourceOf(fn).MayRead || len(l.afterOwnWrite(fn.Added())) == 0 {
+		if !hasNested(fn) || rereads(fn) || fn.CleansUp || !sourceOf(fn).MayRead || len(l.afterOwnWrite(fn.Added())) == 0 {
 			continue
 		}
 		again := func() []stepid.Step {
 			steps, _ := fn.Repeat(&fn.Calls) // see [lateCheck.refuseUnrepeatedReads]
 			l.concealWork(&sideBuild{Play: l.last}, work{{}: steps})
-			return slices.DeleteFunc(l.afterOwnWrite(steps), func(s stepid.Step) bool { return s.Rescues || s.Late })
+			return slices.DeleteFunc(l.afterOwnWrite(steps), func(s stepid.Step) bool { return s.Rescues })
 		}
 		all = append(all, converge.LocalBranch{Line: fn.Line, Ran: fn.Added(), Again: again})
 	}
 	return all
+}
+
+// rereads reports whether a nested function reads a file itself, as to get the new content or to compare it with the old.
+func rereads(fn *program.AfterFunc) bool {
+	return slices.ContainsFunc(fn.Added(), func(s stepid.Step) bool { return s.Rereads })
 }
 
 func hasNested(fn *program.AfterFunc) bool {
@@ -49,12 +54,12 @@ func hasNested(fn *program.AfterFunc) bool {
 }
 
 // refuseUnrepeatedReads fails the run if such a function sends a file after its change, and cannot be called again.
-// It leaves out one with a nested function, since that is the right place to read the new file.
 func (l *lateCheck) refuseUnrepeatedReads() {
 	for _, fn := range l.called {
 		failsNow := slices.ContainsFunc(l.old[site{fn.Host, fn.Line}], isRejected)
 		hasEffects := fn.Source != nil && l.collected.wouldDouble(fn)
-		if fn.CleansUp || !sourceOf(fn).MayRead || hasNested(fn) || !failsNow && !hasEffects {
+		mayReread := rereads(fn) || fn.Source == nil && hasNested(fn)
+		if fn.CleansUp || !sourceOf(fn).MayRead || mayReread || !failsNow && !hasEffects {
 			continue
 		}
 		later := l.afterOwnWrite(fn.Added())

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
 
@@ -37,12 +38,16 @@ func (c *comparison) outdatedAmong(ctx context.Context, v varyingWork) stepid.Va
 	words.DropOld(wordsOf(ran))
 	words.DropOld(wordsOf(v.spare))
 	words.DropCounted(c.late.counted)
-	varying := words.Lines(v.values)
+	before, after := bySite(ran), bySite(now)
+	varying := slices.DeleteFunc(words.Lines(v.values).OnLines(ran), func(s stepid.Step) bool {
+		at := site{s.Host, s.Line}
+		return stepid.OnlyReordered(before[at], after[at])
+	})
 	words.Confirm(ctx, func() stepid.Words { return wordsOf(v.rebuild()()) })
 	if len(words) > 0 {
 		words.KeepEqual(wordsOf(first())) // a word may follow the age of its build
 	}
-	outdated := c.withChangedFile(varying.OnLines(ran))
+	outdated := c.withChangedFile(varying)
 	outdated.Add(words.Lines(v.values).OnLines(ran), c.run.started) // only the secrets of those steps are sure to be masked
 	return outdated
 }
@@ -62,9 +67,14 @@ func (c *comparison) withChangedFile(steps []stepid.Step) stepid.Values {
 	return values
 }
 
+// mayUseFiles reports whether the latest build has read data, or the recipe seems to read or list files.
+func (c *comparison) mayUseFiles() bool {
+	return c.readingBuilds > 0 || program.OutlineOf(c.last.Context()).ListsFiles()
+}
+
 // outdatedListed is like outdatedAmong, for the steps that the stage lists.
 func (c *comparison) outdatedListed(ctx context.Context, varying stepid.Values) stepid.Values {
-	if len(varying) == 0 {
+	if len(varying) == 0 || !c.mayUseFiles() {
 		return nil
 	}
 	name := c.done[c.at].Name
@@ -94,7 +104,7 @@ func (c *comparison) outdatedBranches(ctx context.Context, varying stepid.Values
 
 // outdatedLate is like outdatedAmong, for the suspects of a [lateCheck].
 func (l *lateCheck) outdatedLate(ctx context.Context, varying stepid.Values) stepid.Values {
-	if len(varying) == 0 {
+	if len(varying) == 0 || !l.mayUseFiles() {
 		return nil
 	}
 	rebuild := func() func() []stepid.Step {
