@@ -8,6 +8,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
@@ -83,24 +84,19 @@ func TestSourcelessResultsThatBuildPublishesAtItsEnd(t *testing.T) {
 	}
 }
 
+func TestSourcelessAfterWarnsOfALoopAndKeepsItsResults(t *testing.T) {
+	var versions map[string]string
+	a := newArtifact(t, nil)
+	result, err := a.client.Apply(t.Context(), sourcelessSurvey(func(m map[string]string) { versions = m }), sourcelessLoop{a, true})
+	if err != nil || versions["web"] != "1.2" || !strings.Contains(fmt.Sprint(result.Warnings), "does not see the files") {
+		t.Errorf("collected %v; warnings: %q; error: %v", versions, result.Warnings, err)
+	}
+}
+
 func TestSourcelessLoopAddsStagesAfterTheLast(t *testing.T) {
-	for name, build := range map[string]func(*artifact, *recipes.Play){
-		"control node": func(a *artifact, p *recipes.Play) { a.locally(p, "build", a.compile("")) },
-		"managed host": func(a *artifact, p *recipes.Play) { p.AddError(p.On("web", adding(a.compile("")))) },
-	} {
-		t.Run(name, func(t *testing.T) {
-			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
-				p.AddError(a.onWeb(p, func(h *recipes.Host) {
-					afterWithoutSource(h, recipes.Step{}, func(h *recipes.Host, _ recipes.Result) { h.Do(command.Read{Name: "ask", Script: "true"}) })
-				}))
-				build(a, p)
-				for range recipes.Must(filepath.Glob(a.dir + "/dist/*")) {
-					p.AddError(a.ship(p))
-				}
-				return nil
-			})
-			a.expectShipped(a.client.Apply(t.Context(), a))
-		})
+	for _, managed := range []bool{false, true} {
+		a := newArtifact(t, nil)
+		a.expectShipped(a.client.Apply(t.Context(), sourcelessLoop{a, managed}))
 	}
 }
 
@@ -172,4 +168,37 @@ func afterWithoutSource(h *recipes.Host, step recipes.Step, then func(*recipes.H
 		then(h, r)
 		return nil
 	})
+}
+
+// sourcelessLoop builds on a managed host or on the control node, and adds a stage for each file.
+type sourcelessLoop struct {
+	*artifact
+	managed bool
+}
+
+func (r sourcelessLoop) Build(p *recipes.Play) error {
+	glob := filepath.Glob // the tests above have source, which must show no listing
+	builder := recipes.ControlNode(p.Inventory)
+	if r.managed {
+		builder, _ = p.Inventory.Host("web")
+	}
+	p.Stage("build", []inventory.Host{builder}, asRole(func(h *recipes.Host) { h.Do(r.compile("")) }))
+	for range recipes.Must(glob(r.dir + "/dist/*")) {
+		p.AddError(p.On("web", asRole(func(h *recipes.Host) { h.Do(r.content()) })))
+	}
+	return nil
+}
+
+// sourcelessSurvey gets a new map for the results of each build.
+type sourcelessSurvey func(map[string]string)
+
+func (publish sourcelessSurvey) Build(p *recipes.Play) error {
+	versions := map[string]string{}
+	publish(versions)
+	return p.On("web", asRole(func(h *recipes.Host) {
+		afterWithoutSource(h, h.Task(command.Read{Name: "version", Script: "printf 1.2"}), func(h *recipes.Host, r recipes.Result) {
+			versions[h.Name] = r.Stdout
+			h.Do(command.Read{Name: "ask", Script: "true"})
+		})
+	}))
 }

@@ -84,7 +84,7 @@ func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *build
 
 func (b *builder) build(known recipes.Facts) (play *recipes.Play, err error) {
 	b.guarded(func() { play, err = b.countReads(known) })
-	if err == nil {
+	if err == nil && !program.OutlineOf(play.Context()).LacksSource { // it leads to more builds; see sourceless.go
 		program.OutlineOf(play.Context()).Access = b.access
 	}
 	return play, err

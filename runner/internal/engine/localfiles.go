@@ -125,11 +125,11 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 		return false, nil
 	}
 	outline := program.OutlineOf(c.last.Context())
-	if c.newOnly && outline.MayReset && !c.mayHaveUnseenFiles() {
+	if c.newOnly && outline.LacksSource {
+		c.warnOfUnseenFiles()
 		return false, nil
 	}
-	if c.newOnly && c.avoidsLastBuild() {
-		c.warnOfUnseenFiles()
+	if c.newOnly && outline.MayReset && !c.mayHaveUnseenFiles() {
 		return false, nil
 	}
 	c.readBaseline()

@@ -43,14 +43,9 @@ func (c *collected) unseenCollector() *program.AfterFunc {
 	return c.called[i]
 }
 
-// avoidsLastBuild reports whether a build after the last stage is more likely to lose results than to add stages.
-func (c *comparison) avoidsLastBuild() bool {
-	outline := program.OutlineOf(c.last.Context())
-	return outline.LacksSource && (outline.Access == fileaccess.None || c.collected.unseenCollector() != nil)
-}
-
+// warnOfUnseenFiles replaces the build that would look for new stages after the last one.
 func (c *comparison) warnOfUnseenFiles() {
-	if c.changesForOthers() || program.OutlineOf(c.last.Context()).Access == fileaccess.Lists {
+	if c.mayHaveUnseenFiles() || len(c.last.Needs()) == 0 && c.access == fileaccess.Lists {
 		c.run.events.Warn(warning.LocalFile.Labelf("the recipe does not see the files that stage %s has made, since another build might reset "+
 			"what a function of After has collected; to use them, add a later stage even while they are missing", c.done[c.at].Name))
 	}
