@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"os"
+	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/recipes"
@@ -85,4 +86,24 @@ func TestSaltedHashOfAnOldFileFails(t *testing.T) {
 	if err != nil {
 		t.Errorf("with the same content: %v", err)
 	}
+}
+
+func TestDigitsOfARandomValueAreNotACounter(t *testing.T) {
+	t.Parallel()
+	builds := 0
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		builds++
+		text := a.read("version") + " " + rand.Text() + "x" + strings.Repeat("3x", 20*builds) // a token that always has more of that digit
+		a.locally(p, "build", a.run("printf 1.3 >version"))
+		return a.onWeb(p, func(h *recipes.Host) {
+			h.After(h.Task(command.Read{Name: "state", Script: "printf due"}), func(h *recipes.Host, r recipes.Result) error {
+				if r.Stdout == "due" {
+					h.Do(file.Content{Path: a.dir + "/out/app", Body: text + rand.Text()})
+				}
+				return nil
+			})
+		})
+	})
+	a.write("version", "1.2")
+	a.expectStale(a.client.Apply(t.Context(), a))
 }

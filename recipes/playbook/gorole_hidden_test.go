@@ -137,9 +137,12 @@ func TestGoRoleThatEndsAfterAnEmptyLoop(t *testing.T) {
 
 func TestGoRoleWithAProgramLaterInAPipeline(t *testing.T) {
 	l := newShipperLab(t, delegateAndShipName, "a")
-	l.write("tool", "cat bui*")
+	l.write("tool", "cat $(echo BUILT | tr A-Z a-z)")
 	l.failsForOldFile("out of date", withAppName(piped("hostname | sh tool")))
-	for _, command := range []string{"hostname | cut -d. -f1", "head -c9 /dev/urandom | od -An -tx1 | fold -w9 | tr -d /", "hostname || echo none"} {
+	l.write("built", "old")
+	l.must(os.Chmod(l.dir+"/tool", 0o755))
+	l.failsForOldFile("out of date", withAppName(piped("hostname | "+l.dir+"/tool")))
+	for _, command := range []string{"hostname | /usr/bin/cut -d. -f1", "head -c9 /dev/urandom | od -An -tx1 | fold -w9 | tr -d /", "hostname || echo none"} {
 		l.write("built", "old")
 		l.apply(l.play(withAppName(piped(command))))
 	}

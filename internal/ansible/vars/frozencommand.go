@@ -116,15 +116,16 @@ func (in *commandInputs) add(dir, command string) {
 
 var asksElsewhere = lazyregexp.New(`^\s*((curl|dig|hostname|mktemp|nproc|pwd|whoami|op read|(go)?pass show|vault (kv get|read))|head [^;&]*/dev/urandom)( [^;&(\x60\n]*)?$`)
 
-// startsOwnProgram matches a command with a relative path, or an interpreter with a script file. Other
+// startsOwnProgram matches a command with a path, or an interpreter with a script file. Other
 // programs that follow in a pipeline are taken for filters.
-var startsOwnProgram = lazyregexp.New(`(^|[|;&])\s*([\w.~-]+/|((ba)?sh|python3?|perl|ruby|node) +[^-\s])`)
+var startsOwnProgram = lazyregexp.New(`(^|[|;&])\s*([\w.~-]*/|((ba)?sh|python3?|perl|ruby|node) +[^-\s])`)
 
 // ignoresFiles reports whether a command starts from the clock, a random value, a name of the system, the network
 // or a store of secrets, and passes that only to filters. The files that it names still count.
 func ignoresFiles(command string) bool {
 	start, rest, _ := strings.Cut(command, "|")
-	if startsOwnProgram().MatchString(rest) {
+	withoutSystemPaths := strings.NewReplacer("/usr/local/bin/", "", "/usr/bin/", "", " /bin/", " ").Replace(rest)
+	if startsOwnProgram().MatchString(withoutSystemPaths) {
 		return false
 	}
 	return lookup.Varies("pipe", []any{start}) || asksElsewhere().MatchString(start)

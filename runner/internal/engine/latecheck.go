@@ -105,8 +105,12 @@ func (l *lateCheck) ownDifference(earlier stepid.Values) (added, gone stepid.Val
 		clear(first)
 	}
 	rewritten := added.FromLinesOf(l.values(first))
-	if len(l.changes) == 1 && len(rewritten) > 0 {
-		l.late.count(rewritten, l.values(l.old).With(earlier))
+	counter := rewritten
+	if l.late.counted == nil { // a line that differed before the stage has a random value or an old file
+		counter = rewritten.OutsideLinesOf(earlier)
+	}
+	if len(l.changes) == 1 && len(counter) > 0 {
+		l.late.count(counter, l.values(l.old))
 	}
 	return added.Without(rewritten), gone.OutsideLinesOf(l.values(all))
 }

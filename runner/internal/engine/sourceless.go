@@ -11,7 +11,7 @@ import (
 )
 
 // Without the source of a function of After, hrun cannot tell whether another build resets what that has
-// collected. Calling it again is no remedy, since it may add to a list or wait for a channel.
+// collected. Calling it again is not safe, since it may append to a list or block on a channel.
 
 // observe finds out how a play without source uses files, and returns a newer play to run. The result also has
 // what hrun itself does in a build, such as the search for Ansible's plugins.
@@ -19,11 +19,9 @@ func (b *builder) observe(ctx context.Context, play *recipes.Play) (*recipes.Pla
 	if !b.needsObserving(play) {
 		return play, nil
 	}
-	b.collected.Keep()
 	b.guarded(func() {
 		b.access = fileaccess.Observe(func() { _, _ = b.plainBuild(b.facts) }) // the next build reports an error
 	})
-	b.collected.Revert()
 	return b.play(ctx)
 }
 

@@ -77,20 +77,29 @@ func (c *comparison) outdatedListed(ctx context.Context, varying stepid.Values) 
 	if len(varying) == 0 || !c.mayUseFiles() {
 		return nil
 	}
-	name := c.done[c.at].Name
 	rebuild := func() func() []stepid.Step {
-		var steps []stepid.Step
-		b, err := c.sideBuild()
-		for i, left := 0, c.stagesRun()[name]; err == nil && left > 0 && i < len(b.Stages); i++ {
-			if b.Stages[i].Name == name {
-				steps = c.used(c.after(c.changes, listedSteps(b.Play, i)))
-				left--
-			}
-		}
+		steps := c.rebuildStage()
 		return func() []stepid.Step { return steps }
 	}
 	ran := c.used(c.after(c.changes, listedSteps(c.last, c.at)))
 	return c.outdatedAmong(ctx, varyingWork{values: varying, ran: ran, rebuild: rebuild})
+}
+
+// rebuildStage returns the steps that follow the stage's changes in a new build, or nil if that fails.
+func (c *comparison) rebuildStage() (steps []stepid.Step) {
+	b, err := c.sideBuild()
+	if err != nil {
+		return nil
+	}
+	name := c.done[c.at].Name
+	left := c.stagesRun()[name] // several stages may have one name
+	for i, s := range b.Stages {
+		if s.Name == name && left > 0 {
+			steps = listedSteps(b.Play, i)
+			left--
+		}
+	}
+	return c.used(c.after(c.changes, steps))
 }
 
 // outdatedBranches is like outdatedAmong, for the functions that have made a change themselves.
