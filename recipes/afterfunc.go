@@ -33,15 +33,16 @@ func (h *Host) newAfterFunc(b *branch, source captured.Function) *program.AfterF
 	}
 	if source.Known() {
 		fn.Source = &program.AfterSource{
-			Pure:       source.None && !source.Acts,
-			UsesUp:     source.UsesUp,
-			Idle:       source.Idle,
-			Samples:    source.Samples,
-			KeepsState: !source.Idle && (source.SetsLocal || source.Collects),
-			MayRead:    source.MayRead,
-			Collects:   source.Collects,
-			Reset:      resetOf(source),
-			AddsUp:     source.AddsUp || source.Acts && source.Idle,
+			Pure:        source.None && !source.Acts,
+			UsesUp:      source.UsesUp,
+			Idle:        source.Idle,
+			Samples:     source.Samples,
+			KeepsSample: source.KeepsSample,
+			KeepsState:  !source.Idle && (source.SetsLocal || source.Collects),
+			MayRead:     source.MayRead,
+			Collects:    source.Collects,
+			Reset:       resetOf(source),
+			AddsUp:      source.AddsUp || source.Acts && source.Idle,
 		}
 	}
 	return fn

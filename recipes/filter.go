@@ -62,9 +62,11 @@ func (f Filter) build(ctx context.Context, known Facts, inv *inventory.Inventory
 	program.OutlineOf(p.ctx).AfterFuncs = p.afterFuncs
 	program.OutlineOf(p.ctx).LocalTasks = p.localTasks
 	program.OutlineOf(p.ctx).Targets = p.targets
-	program.OutlineOf(p.ctx).ListsFiles = func() bool { return p.sourceHas(listing()) || program.OutlineOf(p.ctx).Access != fileaccess.None }
+	program.OutlineOf(p.ctx).ListsFiles = func() bool { return p.sourceHas(listing()) || program.OutlineOf(p.ctx).Access >= fileaccess.Reads }
 	program.OutlineOf(p.ctx).HasSource = p.hasSource
-	program.OutlineOf(p.ctx).ListsDirectories = func() bool { return p.sourceHas(directoryListing()) }
+	program.OutlineOf(p.ctx).ListsDirectories = func() bool {
+		return p.sourceHas(directoryListing()) || program.OutlineOf(p.ctx).Access == fileaccess.Lists
+	}
 	program.OutlineOf(p.ctx).ListedAfter = p.listedAfter
 	program.OutlineOf(p.ctx).Caches = sync.OnceValue(p.caches)
 	program.OutlineOf(p.ctx).ReadPaths = p.readPaths

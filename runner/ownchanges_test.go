@@ -1,6 +1,7 @@
 package runner_test
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"strings"
@@ -60,7 +61,7 @@ func TestAfterSendsAFileAndRemovesIt(t *testing.T) {
 
 func TestAfterWithALockSendsAFileThatItChanges(t *testing.T) {
 	t.Parallel()
-	r := &auditedRelease{artifact: newArtifact(t, nil), role: func(r *auditedRelease, h *recipes.Host) {
+	role := func(r *auditedRelease, h *recipes.Host) {
 		h.After(h.Task(r.run("true")), func(h *recipes.Host, _ recipes.Result) error {
 			r.shipped = append(r.shipped, h.Name)
 			text, err := os.ReadFile(r.dir + "/dist/app")
@@ -68,11 +69,14 @@ func TestAfterWithALockSendsAFileThatItChanges(t *testing.T) {
 			h.Do(file.Content{Path: r.dir + "/out/app", Body: string(text)})
 			return err
 		})
-	}}
-	r.write("dist/app", "old")
-	_, err := r.client.Apply(t.Context(), r)
-	if !strings.Contains(fmt.Sprint(err), "out/app on web may be out of date") {
-		t.Errorf("error: %v", err)
+	}
+	for name, ctx := range map[string]context.Context{"with source": t.Context(), "without source": withoutSource(t)} {
+		r := &auditedRelease{artifact: newArtifact(t, nil), role: role}
+		r.write("dist/app", "old")
+		_, err := r.client.Apply(ctx, r)
+		if !strings.Contains(fmt.Sprint(err), "out/app on web may be out of date") {
+			t.Errorf("%s: error: %v", name, err)
+		}
 	}
 }
 

@@ -1,6 +1,7 @@
 package runner_test
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"os"
@@ -28,11 +29,29 @@ func TestReadOrderHoldsOrTheRunFails(t *testing.T) {
 	for _, name := range soak.Sample(t, 16, readOrderCases()...) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			err := runReadOrder(t, name)
-			if err != nil && !regexp.MustCompile(`local file|out of date`).MatchString(err.Error()) {
-				t.Errorf("error: %v", err)
-			}
+			expectReadOrder(t.Context(), t, name)
 		})
+	}
+}
+
+// These cases run one at a time, since the reads of the others would count.
+func TestReadOrderHoldsWithoutSource(t *testing.T) {
+	listings := []string{
+		"plain,script,late,removed,stages",
+		"plain,script,late,added,once",
+		"plain,second stage,late,removed,After",
+		"plain,After on hosts,late,removed,once",
+		"chosen,After on hosts,late,added,steps",
+	}
+	for _, name := range append(listings, soak.Sample(t, 8, readOrderCases()...)...) {
+		t.Run(name, func(t *testing.T) { expectReadOrder(withoutSource(t), t, name) })
+	}
+}
+
+func expectReadOrder(ctx context.Context, t *testing.T, name string) {
+	err := runReadOrder(ctx, t, name)
+	if err != nil && !regexp.MustCompile(`local file|out of date`).MatchString(err.Error()) {
+		t.Errorf("error: %v", err)
 	}
 }
 
@@ -61,7 +80,7 @@ func TestReadOrderDecidesTheResult(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			err := runReadOrder(t, name)
+			err := runReadOrder(t.Context(), t, name)
 			if (err == nil) != (want == "") || !strings.Contains(fmt.Sprint(err), want) {
 				t.Errorf("error: %v; want one with %q", err, want)
 			}
@@ -171,7 +190,7 @@ func readOrderCases() []string {
 }
 
 // runReadOrder returns the error of the run. Without one, it checks the host's files.
-func runReadOrder(t *testing.T, name string) error {
+func runReadOrder(ctx context.Context, t *testing.T, name string) error {
 	part := strings.Split(name, ",")
 	form, change, early, read, use := part[0], waysToChange()[part[1]], part[2] == "early", waysToRead()[part[3]], waysToUse()[part[4]]
 	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
@@ -200,7 +219,7 @@ func runReadOrder(t *testing.T, name string) error {
 	a.write("dist/app", "old")
 	a.write("removed/old", "")
 	want := filesOf(read(a))
-	_, err := a.client.Apply(t.Context(), a)
+	_, err := a.client.Apply(ctx, a)
 	if err != nil {
 		return err
 	}

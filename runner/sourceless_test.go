@@ -1,13 +1,18 @@
 package runner_test
 
 import (
+	"context"
 	"crypto/rand"
 	"fmt"
+	"os"
+	"path"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
@@ -18,6 +23,13 @@ import (
 
 // A program may be deployed without its source, which then cannot show that a script has a local file. Most
 // of these tests must not run in parallel, since the reads of other tests would count.
+
+// withoutSource returns a context in which hrun looks for the source of this package in an empty directory.
+func withoutSource(t *testing.T) context.Context {
+	_, source, _, _ := runtime.Caller(0)
+	elsewhere := program.CompiledRole{Package: path.Dir(source), Dir: t.TempDir()}
+	return program.WithBuild(t.Context(), func(b *program.Build) { b.Roles = []program.CompiledRole{elsewhere} })
+}
 
 func sourcelessScripts() map[string]func(a *artifact, p *recipes.Play, read func() string) error {
 	const reorder = "touch done; printf 'echo b a >out/app' >script"
@@ -67,9 +79,10 @@ func TestSourcelessScriptWithoutAFileSucceeds(t *testing.T) {
 }
 
 func TestSourcelessResultsThatBuildPublishesAtItsEnd(t *testing.T) {
-	t.Parallel()
+	list := os.ReadDir
 	var published map[string]string
 	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		_, _ = list(a.dir) // only a listing after the last stage can add another
 		versions := map[string]string{}
 		p.AddError(a.onWeb(p, func(h *recipes.Host) {
 			collectWithoutSource(h, h.Task(command.Read{Name: "version", Script: "printf 1.2"}), versions)
@@ -84,13 +97,47 @@ func TestSourcelessResultsThatBuildPublishesAtItsEnd(t *testing.T) {
 	}
 }
 
-func TestSourcelessAfterWarnsOfALoopAndKeepsItsResults(t *testing.T) {
-	var versions map[string]string
-	a := newArtifact(t, nil)
-	result, err := a.client.Apply(t.Context(), sourcelessSurvey(func(m map[string]string) { versions = m }), sourcelessLoop{a, true})
-	if err != nil || versions["web"] != "1.2" || !strings.Contains(fmt.Sprint(result.Warnings), "does not see the files") {
-		t.Errorf("collected %v; warnings: %q; error: %v", versions, result.Warnings, err)
+func TestStagesForNewFilesAfterAFunctionWithoutSource(t *testing.T) {
+	glob := filepath.Glob // the other tests have source, which must show no listing
+	finds := map[string]func(*artifact) bool{
+		"listing": func(a *artifact) bool { return len(recipes.Must(glob(a.dir+"/dist/*"))) > 0 },
+		"test":    func(a *artifact) bool { return !a.lacks("dist/app") },
 	}
+	for name, found := range finds {
+		for _, managed := range []bool{false, true} {
+			for _, usesResult := range []bool{false, true} {
+				t.Run(fmt.Sprint(name, " ", managed, " ", usesResult), func(t *testing.T) {
+					a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+						var version recipes.Step
+						p.AddError(a.onWeb(p, func(h *recipes.Host) {
+							version = h.Task(command.Read{Name: "version", Script: "printf 1.2"})
+							h.After(version, func(*recipes.Host, recipes.Result) error { return nil })
+						}))
+						if usesResult && !hasResult(p, version) {
+							return nil
+						}
+						sourcelessLoop{a, managed}.addBuild(p)
+						if !found(a) {
+							return nil
+						}
+						return p.On("web", adding(a.content()))
+					})
+					if managed && name == "test" { // as with source
+						_, err := a.client.Apply(withoutSource(t), a)
+						if !strings.Contains(fmt.Sprint(err), "left for the next run") {
+							t.Errorf("error: %v", err)
+						}
+					}
+					a.expectShipped(a.client.Apply(withoutSource(t), a))
+				})
+			}
+		}
+	}
+}
+
+func hasResult(p *recipes.Play, s recipes.Step) bool {
+	_, known := p.Result(s)
+	return known
 }
 
 func TestSourcelessLoopAddsStagesAfterTheLast(t *testing.T) {
@@ -176,29 +223,19 @@ type sourcelessLoop struct {
 	managed bool
 }
 
-func (r sourcelessLoop) Build(p *recipes.Play) error {
-	glob := filepath.Glob // the tests above have source, which must show no listing
+func (r sourcelessLoop) addBuild(p *recipes.Play) {
 	builder := recipes.ControlNode(p.Inventory)
 	if r.managed {
 		builder, _ = p.Inventory.Host("web")
 	}
 	p.Stage("build", []inventory.Host{builder}, asRole(func(h *recipes.Host) { h.Do(r.compile("")) }))
+}
+
+func (r sourcelessLoop) Build(p *recipes.Play) error {
+	glob := filepath.Glob // the tests above have source, which must show no listing
+	r.addBuild(p)
 	for range recipes.Must(glob(r.dir + "/dist/*")) {
 		p.AddError(p.On("web", asRole(func(h *recipes.Host) { h.Do(r.content()) })))
 	}
 	return nil
-}
-
-// sourcelessSurvey gets a new map for the results of each build.
-type sourcelessSurvey func(map[string]string)
-
-func (publish sourcelessSurvey) Build(p *recipes.Play) error {
-	versions := map[string]string{}
-	publish(versions)
-	return p.On("web", asRole(func(h *recipes.Host) {
-		afterWithoutSource(h, h.Task(command.Read{Name: "version", Script: "printf 1.2"}), func(h *recipes.Host, r recipes.Result) {
-			versions[h.Name] = r.Stdout
-			h.Do(command.Read{Name: "ask", Script: "true"})
-		})
-	}))
 }

@@ -258,8 +258,8 @@ func TestLocalFilesThatAddAStageAfterCollectedResults(t *testing.T) {
 	}
 }
 
+// It must not run in parallel, since the reads of other tests would count.
 func TestLastLocalStageKeepsResultsThatCannotBeRestored(t *testing.T) {
-	t.Parallel()
 	versions := map[string]string{}
 	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
 		clear(versions)
@@ -269,7 +269,7 @@ func TestLastLocalStageKeepsResultsThatCannotBeRestored(t *testing.T) {
 		})
 	})
 	result, err := a.client.Apply(t.Context(), a)
-	if err != nil || versions["web"] != "1.2" || !strings.Contains(fmt.Sprint(result.Warnings), "does not see the files") {
+	if err != nil || versions["web"] != "1.2" || len(result.Warnings) > 0 {
 		t.Errorf("collected %v; warnings: %q; error: %v", versions, result.Warnings, err)
 	}
 }

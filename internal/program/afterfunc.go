@@ -41,15 +41,16 @@ type AfterKeys [3]string
 
 // AfterSource is what the source of an [AfterFunc] seems to show.
 type AfterSource struct {
-	Pure       bool // it has no effect besides its work
-	Idle       bool // it adds no work
-	Samples    bool // it sets a variable for later functions, to a value that another call may not give
-	KeepsState bool // it may add work, and sets a variable or a field
-	MayRead    bool // it may read a file itself
-	Collects   bool // it keeps a result for the program
-	AddsUp     bool // it appends or counts, or only has effects that are not known
-	Reset      Reset
-	UsesUp     bool // a call may take what the next one needs
+	Pure        bool // it has no effect besides its work
+	Idle        bool // it adds no work
+	Samples     bool // it sets a variable for later functions, to a value that another call may not give
+	KeepsSample bool // it keeps such a value for the program
+	KeepsState  bool // it may add work, and sets a variable or a field
+	MayRead     bool // it may read a file itself
+	Collects    bool // it keeps a result for the program
+	AddsUp      bool // it appends or counts, or only has effects that are not known
+	Reset       Reset
+	UsesUp      bool // a call may take what the next one needs
 }
 
 // Reset says what another build does to the results of an [AfterFunc].

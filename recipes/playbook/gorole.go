@@ -328,7 +328,8 @@ func (b *building) holdsFile(s *program.Step, unchanged map[string]bool) bool {
 	line, outline := s.Caller.Short(), program.OutlineOf(b.play.Context())
 	if s.Branch == nil {
 		return slices.ContainsFunc(outline.Steps(0), func(step stepid.Step) bool {
-			return describes(step, s) && !step.Opaque && step.FileUse.InSource.ShowsRead()
+			trace := step.FileUse.InSourceWithout
+			return describes(step, s) && !step.Opaque && trace != nil && trace(unchanged).ShowsRead()
 		})
 	}
 	return slices.ContainsFunc(outline.AfterFuncs(0), func(fn *program.AfterFunc) bool {

@@ -254,6 +254,19 @@ func TestGoRoleWhoseLookupHasNoPathInItsTerms(t *testing.T) {
 	}
 }
 
+func TestGoRoleWithASaltedHashOfAnUnknownFile(t *testing.T) {
+	l := newSerialLab(t, "a")
+	l.write("built", "old")
+	l.goRole("roles/app", func(h *recipes.Host, _ *appState) error {
+		s := shipper{Host: h, dir: l.dir}
+		password := string(recipes.Must(os.ReadFile(fmt.Sprintf("%s/built", l.dir))))
+		h.Do(s.build())
+		h.Do(s.ship(fingerprint(password + rand.Text())))
+		return nil
+	})
+	l.failsForOldFile("it differs in each build", "\nroles: [app]")
+}
+
 func TestGoRoleWithASaltedHashOfAnOldFile(t *testing.T) {
 	l := newSerialLab(t, "a")
 	t.Setenv("PASSWORD_FILE", l.write("built", "old"))

@@ -86,7 +86,7 @@ type GoWork struct {
 	Expand func(*program.Branch, program.Result, Arrival) (program.Expansion, error)
 
 	// HoldsFile reports whether the source shows that one of Steps or Handlers uses a local file which the role has read.
-	// For a branch, it ignores those of ReadPaths that are unchanged.
+	// It ignores those of ReadPaths that are unchanged.
 	HoldsFile func(s *program.Step, unchanged map[string]bool) bool
 
 	// See [program.Outline].

@@ -264,11 +264,11 @@ func (b *builtSteps) hidesChange(s *program.Step) bool {
 	return (b.holdsFile() || addedOnce && b.readsFile()) && !b.isIn(b.replaySpare(), s)
 }
 
-// gainsWords is for a step that differs in each build, so that none of its values lasts. It reports whether all new
-// builds give it a word that it does not get from the old files, or its source shows that it uses a changed one.
-func (b *builtSteps) gainsWords(w *walker, s *program.Step) bool {
+// checkVarying is for a step that differs in each build, so that none of its values lasts. It returns an error if all new
+// builds give it a word that it does not get from the old files, or its source shows a file that may have changed.
+func (b *builtSteps) checkVarying(w *walker, s *program.Step) error {
 	if b.latest.work == nil || b.isIn(b.latest.atPlace(b.placeOf(s)), s) || len(b.counterparts(s).steps) == 0 {
-		return false
+		return nil
 	}
 	siblings := b.siblingsOf(s)
 	clock := stepid.NewClock(b.role.at, time.Now().Add(time.Minute)) // the builds below take some time
@@ -297,18 +297,23 @@ func (b *builtSteps) gainsWords(w *walker, s *program.Step) bool {
 		return wordsIn(next)
 	})
 	if !varies {
-		return false
+		return nil
 	}
 	if len(gained) == 0 {
-		unchanged, changed := b.role.files.Compare()
 		salted := !stepid.OnlyReordered(stepsIn(b.stepList), stepsIn(b.latest))
-		return changed && salted && len(b.role.counts) == 0 && b.work.HoldsFile(s, unchanged)
+		if salted && len(b.role.counts) == 0 && b.work.HoldsFile(s, b.role.files.Unchanged()) {
+			return errVarying
+		}
+		return nil
 	}
 	again := b.callAgain()
 	if !b.readsFile() {
 		gained.DropOld(wordsIn(again))
 	}
-	return len(gained) > 0 && !b.isIn(again, s)
+	if len(gained) > 0 && !b.isIn(again, s) {
+		return errStaleFile
+	}
+	return nil
 }
 
 // siblingsOf returns the titles of the other steps of a loop, if the latest build has them too.

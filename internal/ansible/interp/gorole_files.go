@@ -357,6 +357,9 @@ func (b *builtSteps) accept(v stepid.Values) {
 
 var errStaleFile = errors.New("the task is out of date: a local file has changed since the role read it; make the file before the role, or read it in Host.After")
 
+var errVarying = errors.New("the task may be out of date: it differs in each build, so hrun cannot test whether it has a local file from before a change; " +
+	"make the file before the role, or keep the random value with set_fact")
+
 var errIncomplete = errors.New("after a local change, the role needs a fact that fails or a lookup with effects; make the file before the role")
 
 // checkLocalFiles returns an error if the call belongs to a step that is out of date, or cannot be tested.
@@ -433,8 +436,9 @@ func checkLocalFiles(c *call) error {
 // checkStep takes the result of [watchedSteps], and whether the step sends a whole file to a host.
 func checkStep(w *walker, steps []*goStep, sends bool) error {
 	code, b := steps[0], steps[0].of.built
-	if b.outdates(w, code) {
-		return errStaleFile
+	err := b.checkCurrent(w, code)
+	if err != nil {
+		return err
 	}
 	if doubt := doubtOf(steps); doubt != nil {
 		return fmt.Errorf("the task may be out of date: %v", doubt)
@@ -527,12 +531,21 @@ func (b *builtSteps) isOutdatedByScript(w *walker, s *goStep) bool {
 	return len(b.staleAmong(w, b.scripted.FromLinesOf(own))) > 0
 }
 
-// outdates reports whether a step differs in a new build, and by more than what the role counts.
-func (b *builtSteps) outdates(w *walker, s *goStep) bool {
-	if b.hasEffects {
-		return s.section != inRescue && (b.differsByFile(w, s.Step) || b.gainsWords(w, s.Step))
+// checkCurrent returns an error if a step differs in a new build, and by more than what the role counts.
+func (b *builtSteps) checkCurrent(w *walker, s *goStep) error {
+	var differs bool
+	switch {
+	case b.hasEffects && s.section == inRescue:
+		return nil
+	case b.hasEffects:
+		differs = b.differsByFile(w, s.Step)
+	case len(b.suspect) > 0:
+		differs = b.exceedCounts(b.staleAmong(w, b.values(b.counterparts(s.Step))))
 	}
-	return len(b.suspect) > 0 && b.exceedCounts(b.staleAmong(w, b.values(b.counterparts(s.Step)))) || b.gainsWords(w, s.Step)
+	if differs {
+		return errStaleFile
+	}
+	return b.checkVarying(w, s.Step)
 }
 
 // exceedCounts reports whether some new values differ by more than what the role counts.

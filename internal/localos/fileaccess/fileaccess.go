@@ -8,6 +8,7 @@ import (
 	"bytes"
 	"runtime/trace"
 	"slices"
+	"time"
 )
 
 // Kind says how much a process has done. Each kind includes those before it.
@@ -15,14 +16,21 @@ type Kind int
 
 const (
 	None  Kind = iota
+	Tests      // it has asked whether a file exists, or opened one with [os.OpenFile]
 	Reads      // it has tried to read a file, or started a program
 	Lists      // it has tried to list a directory
 )
 
-// Observe calls a function, and returns what any goroutine has done meanwhile through package os. [os.OpenFile] does not
-// count. It returns [None] if another trace is being recorded.
+// patience is how long Observe waits for another trace to end, such as that of a concurrent call.
+const patience = time.Second
+
+// Observe calls a function, and returns what any goroutine has done meanwhile through package os. If another
+// trace goes on for too long, it cannot tell, and returns [Lists].
 func Observe(fn func()) Kind {
-	recorded := record(fn)
+	recorded, traced := record(fn)
+	if !traced {
+		return Lists
+	}
 	hasAny := func(names ...string) bool {
 		return slices.ContainsFunc(names, func(name string) bool {
 			withLength := append([]byte{byte(len(name))}, name...)
@@ -35,21 +43,28 @@ func Observe(fn func()) Kind {
 		return Lists
 	case hasAny("os.Open", "os.ReadFile", "os.(*File).ReadAt", "os.(*File).Seek", "os.(*Root).Open", "os.StartProcess"):
 		return Reads
+	case hasAny("os.Stat", "os.Lstat", "os.Readlink", "os.OpenFile", "os.(*Root).Stat", "os.(*Root).Lstat", "os.(*Root).OpenFile"):
+		return Tests
 	}
 	return None
 }
 
-// record returns the trace of a call, or nil.
-func record(fn func()) []byte {
-	var recorded bytes.Buffer
-	err := trace.Start(&recorded)
+// record calls a function, even if it cannot start a trace.
+func record(fn func()) (recorded []byte, traced bool) {
+	var buffer bytes.Buffer
+	end := time.Now().Add(patience)
+	err := trace.Start(&buffer)
+	for err != nil && time.Now().Before(end) {
+		time.Sleep(5 * time.Millisecond)
+		err = trace.Start(&buffer)
+	}
 	if err != nil {
 		fn()
-		return nil
+		return nil, false
 	}
 	func() {
 		defer trace.Stop()
 		fn()
 	}()
-	return recorded.Bytes()
+	return buffer.Bytes(), true
 }

@@ -27,8 +27,8 @@ func TestObserve(t *testing.T) {
 		"nothing":            {func() {}, None},
 		"garbage collection": {runtime.GC, None},
 		"absolute path":      {func() { _, _ = filepath.Abs("name") }, None},
-		"stat":               {func() { _, _ = os.Stat(missing) }, None},
-		"OpenFile":           {func() { _, _ = os.OpenFile(missing, os.O_RDONLY, 0) }, None},
+		"stat":               {func() { _, _ = os.Stat(missing) }, Tests},
+		"OpenFile":           {func() { _, _ = os.OpenFile(missing, os.O_RDONLY, 0) }, Tests},
 		"empty file":         {func() { _, _ = os.ReadFile(os.DevNull) }, Reads},
 		"missing file":       {func() { _, _ = os.DirFS(dir).Open("missing") }, Reads},
 		"file in a root":     {func() { _, _ = root.ReadFile("missing") }, Reads},
@@ -56,7 +56,7 @@ func TestObserveBesideAnotherTrace(t *testing.T) {
 	defer trace.Stop()
 	called := false
 	got := Observe(func() { called = true })
-	if got != None || !called || !trace.IsEnabled() {
+	if got != Lists || !called || !trace.IsEnabled() {
 		t.Errorf("got %v; called: %v; still tracing: %v", got, called, trace.IsEnabled())
 	}
 }

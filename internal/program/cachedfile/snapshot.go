@@ -1,28 +1,39 @@
 package cachedfile
 
-// Snapshot has the contents of some files, by path.
-type Snapshot map[string]Content
+import (
+	"os"
 
-// SnapshotOf reads the files.
+	"github.com/hrun-dev/hrun/internal/localos/filestamp"
+)
+
+// Snapshot has the state of some files, by path.
+type Snapshot map[string]state
+
+type state struct {
+	stamp   filestamp.Stamp
+	content Content
+}
+
+// SnapshotOf reads the files. It leaves out a directory, whose state says nothing about the files in it.
 func SnapshotOf(paths []string) Snapshot {
 	s := Snapshot{}
 	for _, path := range paths {
-		if _, seen := s[path]; !seen {
-			s[path] = ContentOf(path)
+		_, seen := s[path]
+		info, err := os.Stat(path)
+		if !seen && (err != nil || info.Mode().IsRegular()) {
+			s[path] = state{filestamp.Take(path), ContentOf(path)}
 		}
 	}
 	return s
 }
 
-// Compare returns the paths without a new content, and whether there are others. A file that is
-// now missing or large has no new content.
-func (s Snapshot) Compare() (unchanged map[string]bool, changed bool) {
-	unchanged = map[string]bool{}
+// Unchanged returns the paths that are known to have the same content, or that are still missing.
+func (s Snapshot) Unchanged() map[string]bool {
+	unchanged := map[string]bool{}
 	for path, old := range s {
-		now := ContentOf(path)
-		if !now.Known() || now == old {
+		if old.stamp.Current() || old.content.Known() && ContentOf(path) == old.content {
 			unchanged[path] = true
 		}
 	}
-	return unchanged, len(unchanged) < len(s)
+	return unchanged
 }

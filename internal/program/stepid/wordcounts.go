@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
@@ -47,6 +48,17 @@ func OnlyReordered(a, b []Step) bool {
 		return n
 	}
 	return count(a) == count(b)
+}
+
+// AllAmong reports whether each step has an equal among others, apart from its times and the order of its text.
+func AllAmong(steps, others []Step) bool {
+	for _, s := range steps {
+		equal := func(other Step) bool { return OnlyReordered([]Step{s}, []Step{other}) }
+		if !slices.ContainsFunc(others, equal) {
+			return false
+		}
+	}
+	return true
 }
 
 // endsOf returns a word, and the ends of a long one, which may be a digest with a random value attached.

@@ -42,6 +42,9 @@ type Function struct {
 	// Samples says that it sets a variable of the build, and reads something besides its result, such as a file.
 	Samples bool
 
+	// KeepsSample is like Samples, for a variable that outlives the build.
+	KeepsSample bool
+
 	// Untouched says that it collects nothing, or that the build alters nothing. Lasts says that another build
 	// seems to leave what it has collected, and MayLast that it does so if its conditions are false.
 	Untouched, Lasts, MayLast bool
@@ -129,6 +132,7 @@ func (b *body) function(build, run uses, resets bool) Function {
 	fn.Waits = b.waitsForBuild()
 	fn.SetsLocal = len(b.localNames()) > 0
 	fn.Samples = fn.SetsLocal && b.samples
+	fn.KeepsSample = fn.Collects && b.samples
 	fn.MayRead = b.samples || b.reads
 	fn.FillsKept = b.keeps(b.localNames())
 	fn.AddsUp = b.addsUp()

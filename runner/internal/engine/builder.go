@@ -8,7 +8,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/localos/fileaccess"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/recipes"
@@ -61,10 +60,10 @@ type builder struct {
 	sideBuilt       bool // the running build is not the latest
 	writeBacks      writeBacks
 	restores        restores
-	readingBuilds   int             // in a row; see reads.go
-	access          fileaccess.Kind // see [builder.observe]
-	uncompared      error           // why the running build was not compared after a write; see unbuildable.go
-	rewritten       stepid.Values   // see [comparison.keepValues]
+	readingBuilds   int // in a row; see reads.go
+	access          fileAccess
+	uncompared      error         // why the running build was not compared after a write; see unbuildable.go
+	rewritten       stepid.Values // see [comparison.keepValues]
 
 	awaited        map[string]string  // hosts that did not respond, and the stage that will create each
 	postponed      map[[2]string]bool // facts that were reported as waiting, by host and name
@@ -84,8 +83,8 @@ func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *build
 
 func (b *builder) build(known recipes.Facts) (play *recipes.Play, err error) {
 	b.guarded(func() { play, err = b.countReads(known) })
-	if err == nil && !program.OutlineOf(play.Context()).LacksSource { // it leads to more builds; see sourceless.go
-		program.OutlineOf(play.Context()).Access = b.access
+	if err == nil {
+		program.OutlineOf(play.Context()).Access = b.access.unseen
 	}
 	return play, err
 }

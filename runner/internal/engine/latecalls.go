@@ -101,6 +101,9 @@ func (l *lateCheck) workOf(b *sideBuild, of map[site]bool, results func(*program
 				if failed && calls == &fn.Calls && !fn.Failed.Load() { // it rejects the new file
 					steps = rejected(fn.Added())
 				}
+				if b == l.late.spare && calls == &fn.Calls && !failed {
+					l.checkRepeated(fn, bySite(steps))
+				}
 				if at := (site{fn.Host, fn.Line}); b.stages == l.at && of[at] {
 					found[at] = slices.Concat(found[at], steps, madeBy(steps, l.asked))
 				}

@@ -125,11 +125,7 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 		return false, nil
 	}
 	outline := program.OutlineOf(c.last.Context())
-	if c.newOnly && outline.LacksSource {
-		c.warnOfUnseenFiles()
-		return false, nil
-	}
-	if c.newOnly && outline.MayReset && !c.mayHaveUnseenFiles() {
+	if c.newOnly && (outline.MayReset || outline.LacksSource) && !c.mayHaveUnseenFiles() {
 		return false, nil
 	}
 	c.readBaseline()
@@ -287,7 +283,14 @@ func (c *comparison) reportNewWork(d difference) {
 
 // mayHaveUnseenFiles reports whether the recipe may use files from the last stage, and no new build follows anyway.
 func (c *comparison) mayHaveUnseenFiles() bool {
-	return len(c.last.Needs()) == 0 && (c.changesForOthers() || program.OutlineOf(c.last.Context()).ListsFiles())
+	outline := program.OutlineOf(c.last.Context())
+	if len(c.last.Needs()) > 0 {
+		return false
+	}
+	if outline.LacksSource {
+		return c.access.afterLastStage
+	}
+	return c.changesForOthers() || outline.ListsFiles()
 }
 
 // listedSteps leaves out the functions of After.

@@ -3,7 +3,6 @@ package engine
 import (
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/localos/fileaccess"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
@@ -38,12 +37,15 @@ func (b *builder) mayChangeAgain(play *recipes.Play, at int) bool {
 }
 
 // mayGrow reports whether a loop over the files that a stage makes may add further stages.
-func mayGrow(play *recipes.Play, stage int) bool {
+func (b *builder) mayGrow(play *recipes.Play, stage int) bool {
 	outline := program.OutlineOf(play.Context())
-	if len(play.Needs()) > 0 || outline.LacksSource || !inGo(play.Stages[stage]) {
+	if len(play.Needs()) > 0 || !inGo(play.Stages[stage]) {
 		return false
 	}
-	return worksForOthers(play, stage) && outline.ListsFiles() || outline.ListsDirectories() || outline.Access == fileaccess.Lists
+	if outline.LacksSource {
+		return b.access.afterLastStage
+	}
+	return worksForOthers(play, stage) && outline.ListsFiles() || outline.ListsDirectories()
 }
 
 // mayMakeInputs reports whether a stage seems to make files for its recipe, rather than only to set up hosts.

@@ -57,7 +57,7 @@ func hasNested(fn *program.AfterFunc) bool {
 func (l *lateCheck) refuseUnrepeatedReads() {
 	for _, fn := range l.called {
 		failsNow := slices.ContainsFunc(l.old[site{fn.Host, fn.Line}], isRejected)
-		hasEffects := fn.Source != nil && l.collected.wouldDouble(fn)
+		hasEffects := l.collected.wouldDouble(fn)
 		mayReread := rereads(fn) || fn.Source == nil && hasNested(fn)
 		if fn.CleansUp || !sourceOf(fn).MayRead || mayReread || !failsNow && !hasEffects {
 			continue

@@ -70,7 +70,7 @@ func (b *builder) beforeStage(s *recipes.Stage) {
 // startPauses takes the stages that will follow without a new build.
 func (b *builder) startPauses(play *recipes.Play, at int, later []*recipes.Stage) {
 	outline := program.OutlineOf(play.Context())
-	goesOn, awaits := slices.ContainsFunc(later, inGo) || mayGrow(play, at), awaitsFile(play)
+	goesOn, awaits := slices.ContainsFunc(later, inGo) || b.mayGrow(play, at), awaitsFile(play)
 	if !goesOn && !awaits {
 		return
 	}
@@ -167,7 +167,7 @@ func (b *builder) tryPause(play *recipes.Play, at int) []pausedbuild.Matcher {
 	matchers := stagesUpTo(play, at+1).Matchers()
 	for i, match := range matchers {
 		var matches, safe bool
-		trial := &pausedBuild{}
+		trial := &pausedBuild{reads: b.access.lists()}
 		b.guarded(func() {
 			trial.countReads(func() { matches, safe = b.spec(play, trial, match).Try(lockPatience, b.localChanges()) })
 		})
@@ -210,7 +210,7 @@ func (b *builder) copyFacts(to recipes.Facts) {
 // pause starts a build and pauses it after the stage. It returns nil if no matcher finds the stage.
 func (b *builder) pause(play *recipes.Play, at int, matchers []pausedbuild.Matcher) *pausedBuild {
 	for _, match := range matchers {
-		paused := &pausedBuild{stage: play.Stages[at].Name}
+		paused := &pausedBuild{stage: play.Stages[at].Name, reads: b.access.lists()}
 		b.guarded(func() { paused.Build = b.spec(play, paused, match).Start() })
 		paused.redo = b.collected.Redo()
 		b.collected.Revert()

@@ -29,7 +29,9 @@ func (b *builder) countReads(known recipes.Facts) (play *recipes.Play, err error
 		}
 		return bytesOfUploads(play, started)
 	})
-	if !read {
+	if b.access.lists() {
+		b.readingBuilds = enoughReadingBuilds
+	} else if !read {
 		b.readingBuilds = 0
 	}
 	return play, err

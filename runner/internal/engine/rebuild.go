@@ -117,6 +117,12 @@ func (b *builder) rebuild() (r rebuilt, err error) {
 		skipped := b.skippedLines(r.rest)
 		b.collected.Isolate(func() { r.then = b.expanded(b.past, skipped) })
 		b.collected.Refill(func() { r.now = b.expanded(r.start, skipped) })
+		repeated := bySite(r.then)
+		for _, fn := range b.collected.called {
+			if !skipped[fn.Line] {
+				b.checkRepeated(fn, repeated)
+			}
+		}
 	}
 	return r, nil
 }

@@ -10,26 +10,78 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 )
 
-// Without the source of a function of After, hrun cannot tell whether another build resets what that has
-// collected. Calling it again is not safe, since it may append to a list or block on a channel.
+// A program may be deployed without its source. Go's execution trace then shows how a build uses files.
+//
+// Without the source of a function of After, hrun also cannot tell whether another build resets what that has
+// collected. Calling it again is not safe, since it may append to a list or block on a channel. So a build
+// follows the last stage only if it may add further ones.
+
+// fileAccess is what the trace has shown.
+type fileAccess struct {
+	unseen         fileaccess.Kind // the most that a build has done, if some steps have no source
+	afterLastStage bool            // it goes on to use files; only known if a function of After has no source
+}
+
+// lists reports whether each build counts as one that reads data, since the system does not count a listing.
+func (a fileAccess) lists() bool { return a.unseen == fileaccess.Lists }
+
+// enoughObservations must agree, since the trace also has the calls of other goroutines.
+const enoughObservations = 3
 
 // observe finds out how a play without source uses files, and returns a newer play to run. The result also has
 // what hrun itself does in a build, such as the search for Ansible's plugins.
 func (b *builder) observe(ctx context.Context, play *recipes.Play) (*recipes.Play, error) {
-	if !b.needsObserving(play) {
+	outline := program.OutlineOf(play.Context())
+	b.access.afterLastStage = false
+	if !b.pauses(play) || b.nextLocalStage(play) == len(play.Stages) {
 		return play, nil
 	}
-	b.guarded(func() {
-		b.access = fileaccess.Observe(func() { _, _ = b.plainBuild(b.facts) }) // the next build reports an error
-	})
+	last := lastGoStage(play)
+	needsWhole := !outline.HasSource() && !b.access.lists()
+	needsEnd := outline.LacksSource && len(play.Needs()) == 0 && last >= len(b.done) && b.mayChangeFiles(play, last)
+	if !needsWhole && !needsEnd {
+		return play, nil
+	}
+	b.collected.Keep()
+	if needsWhole {
+		b.access.unseen = max(b.access.unseen, b.observeBuild())
+	}
+	if needsEnd && (outline.HasSource() || b.access.unseen != fileaccess.None) {
+		b.access.afterLastStage = b.usesFilesAfter(play, last)
+	}
 	return b.play(ctx)
 }
 
-// needsObserving reports whether only [fileaccess] can tell if a play depends on files that the run may change. Once a
-// stage has run, another build would call its functions of After again.
-func (b *builder) needsObserving(play *recipes.Play) bool {
-	outline := program.OutlineOf(play.Context())
-	return len(b.done) == 0 && b.pauses(play) && b.nextLocalStage(play) < len(play.Stages) && (outline.LacksSource || !outline.HasSource())
+func (b *builder) observeBuild() (kind fileaccess.Kind) {
+	b.guarded(func() {
+		kind = fileaccess.Observe(func() { _, _ = b.plainBuild(b.facts) }) // the next build reports an error
+	})
+	return kind
+}
+
+// usesFilesAfter reports whether a build uses files once it has added a stage.
+func (b *builder) usesFilesAfter(play *recipes.Play, stage int) bool {
+	matchers := stagesUpTo(play, stage+1).Matchers()
+	for range enoughObservations {
+		paused := b.pause(play, stage, matchers)
+		if paused == nil {
+			return true
+		}
+		kind := fileaccess.Observe(func() { b.finish(paused) })
+		if kind == fileaccess.None {
+			return false
+		}
+	}
+	return true
+}
+
+// lastGoStage returns an index, or -1.
+func lastGoStage(play *recipes.Play) int {
+	at := len(play.Stages) - 1
+	for at >= 0 && !inGo(play.Stages[at]) {
+		at--
+	}
+	return at
 }
 
 // unseenCollector returns a function without source that may keep results outside the recipe, or nil.
@@ -39,14 +91,6 @@ func (c *collected) unseenCollector() *program.AfterFunc {
 		return nil
 	}
 	return c.called[i]
-}
-
-// warnOfUnseenFiles replaces the build that would look for new stages after the last one.
-func (c *comparison) warnOfUnseenFiles() {
-	if c.mayHaveUnseenFiles() || len(c.last.Needs()) == 0 && c.access == fileaccess.Lists {
-		c.run.events.Warn(warning.LocalFile.Labelf("the recipe does not see the files that stage %s has made, since another build might reset "+
-			"what a function of After has collected; to use them, add a later stage even while they are missing", c.done[c.at].Name))
-	}
 }
 
 // warnOfUnseenReset follows the comparison after a stage.

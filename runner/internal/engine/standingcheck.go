@@ -42,7 +42,7 @@ func (b *builder) outdatedWork(r *reference) []stepid.Step {
 	if r.sample != nil {
 		sample = b.doubtedWork(r, r.sample)
 	}
-	if r.obstacle != "" && b.standing.chose { // the spare build's functions may have used up their state too
+	if r.obstacle != "" { // the spare build's functions may have used up their state too
 		inSample := excess(sample.all, nil)
 		for _, s := range ran.all {
 			if inSample[site{s.Host, s.Line}] == 0 {

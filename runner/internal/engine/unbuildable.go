@@ -78,7 +78,7 @@ func (c *comparison) inputWrites() []converge.LocalChange {
 // noteUncompared takes steps that have run after such a write.
 func (c *comparison) noteUncompared(steps []stepid.Step) {
 	// The counters miss an empty file and a listing. Without source any step would count, so that needs evidence.
-	mayRead := c.late.reads || c.access == fileaccess.Reads || program.OutlineOf(c.last.Context()).HasSource()
+	mayRead := c.late.reads || c.access.unseen >= fileaccess.Reads || program.OutlineOf(c.last.Context()).HasSource()
 	steps = c.used(steps)
 	i := slices.IndexFunc(steps, func(s stepid.Step) bool {
 		task, _ := s.FileUse.Task.(tasks.Task)

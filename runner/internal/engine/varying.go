@@ -1,7 +1,9 @@
 package engine
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -11,8 +13,8 @@ import (
 
 // A step with a random value differs in each build, so a comparison of its values cannot show an old file.
 //
-// Invariant: such a step is out of date if all new builds give it a new word, or if its source shows that it
-// uses a file which has changed since its build.
+// Invariant: such a step is out of date if all new builds give it a new word. Otherwise the run fails at its end
+// if the step may use a file that is not known to be unchanged, since a salted hash has no sign of its input.
 
 // varyingWork is some work whose values have differed in a new build, but not in the same way in all of them.
 type varyingWork struct {
@@ -47,24 +49,30 @@ func (c *comparison) outdatedAmong(ctx context.Context, v varyingWork) stepid.Va
 	if len(words) > 0 {
 		words.KeepEqual(wordsOf(first())) // a word may follow the age of its build
 	}
-	outdated := c.withChangedFile(varying)
+	c.refuseUntestable(varying)
+	outdated := stepid.Values{}
 	outdated.Add(words.Lines(v.values).OnLines(ran), c.run.started) // only the secrets of those steps are sure to be masked
 	return outdated
 }
 
-// withChangedFile returns the values of the steps whose source shows such a file. A salted hash has no other sign of it.
-func (c *comparison) withChangedFile(steps []stepid.Step) stepid.Values {
+// refuseUntestable takes steps with a random value. The hosts finish first, since the files may well be current.
+func (c *comparison) refuseUntestable(steps []stepid.Step) {
 	if len(steps) == 0 || len(c.rewritten) > 0 {
-		return stepid.Values{}
+		return
 	}
-	unchanged, changed := c.late.files.Compare()
-	values := stepid.Values{}
+	unchanged := c.late.files.Unchanged()
+	written := c.late.written || len(c.inputWrites()) > 0
 	for _, s := range steps {
-		if changed && s.FileUse.InSourceWithout != nil && s.FileUse.InSourceWithout(unchanged).ShowsRead() {
-			values.Add([]stepid.Step{s}, c.run.started)
+		if s.FileUse.InSourceWithout == nil {
+			continue
+		}
+		uses := s.FileUse.InSourceWithout(unchanged)
+		if uses.ShowsRead() || written && uses.MayHideRead() && c.probeForReads() {
+			c.errAtEnd = cmp.Or(c.errAtEnd, fmt.Errorf("%s may be out of date: it differs in each Build, so hrun cannot test whether it has a local file from before a change; "+
+				"pass the random value as a parameter, or use Play.Password", s.Describe()))
+			return
 		}
 	}
-	return values
 }
 
 // mayUseFiles reports whether the latest build has read data, or the recipe seems to read or list files.
