@@ -37,10 +37,11 @@ func resultOf(s Step, r program.Result) (Result, error) {
 // run gets here, it calls then, and does what that adds to h. An error fails the host
 // like a task.
 //
-// The function must be pure: hrun also calls it with results that it only expects, to save
-// round trips, and calls one at a time. It may notify the host's handlers, but not declare
-// new ones or ask for new facts. In check mode, the work is reported as waiting if the
-// result depends on a change that has not been made.
+// The function should be pure, since hrun may call it more than once. If its source shows that
+// it is, hrun also calls it with results that it only expects, to save round trips. It calls
+// one at a time. The function may notify the host's handlers, but not declare new ones or ask
+// for new facts. In check mode, the work is reported as waiting if the result depends on a
+// change that has not been made.
 //
 // The zero Step is Skipped. A step of an earlier stage that runs once has the result of the host that ran it, which is
 // passed on as by [Play.Result].
@@ -103,19 +104,28 @@ type branch struct {
 	caller        program.Caller
 	section       section
 
-	effects   captured.Effects
-	setter    *program.Setter    // may be nil
-	function  *program.AfterFunc // nil if it is nested
-	usesUp    bool               // see [captured.Function.UsesUp]
-	previews  bool               // see [stepid.Step.Likely]
-	stageTags []string           // for [Host.callAgain]
-	added     []Work             // by the last call of the run
-	likely    []Work             // see [Host.previewed]
+	effects      captured.Effects
+	setter       *program.Setter    // may be nil
+	function     *program.AfterFunc // nil if it is nested
+	usesUp       bool               // see [captured.Function.UsesUp]
+	previews     bool               // see [stepid.Step.Likely]
+	keepsNothing bool               // see [program.Branch.KeepsNothing]; only for the outermost
+	stageTags    []string           // for [Host.callAgain]
+	added        []Work             // by the last call of the run
+	likely       []Work             // see [Host.previewed]
 
 	outer     *branch   // that has added it; may be nil
 	namesakes []*branch // see [Host.noteNamesakes]
 	keys      []string  // of all namesakes, in the first; see [Host.keysOf]
 	scope     string    // for [Host.arrange]; empty if its work stays as it is
+}
+
+// outermost returns the branch that the build has added, which may be this one.
+func (b *branch) outermost() *branch {
+	for b.outer != nil {
+		b = b.outer
+	}
+	return b
 }
 
 // cleansUp is like [section.cleansUp], and includes the branches around this one.

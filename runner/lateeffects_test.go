@@ -24,7 +24,7 @@ type auditedRelease struct {
 }
 
 func (r *auditedRelease) Build(p *recipes.Play) error {
-	if !r.sameStage {
+	if !r.sameStage && !r.lacks("out") { // after that use of a file, work without source is not renewed
 		r.locally(p, "build", r.compile(""))
 	}
 	return r.onWeb(p, func(h *recipes.Host) {

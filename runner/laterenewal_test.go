@@ -1,7 +1,9 @@
 package runner_test
 
 import (
+	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"strings"
@@ -37,6 +39,7 @@ func addBuildStage(a *artifact, p *recipes.Play) {
 	}))
 }
 
+// It must not run in parallel, since the reads of other tests would count.
 func TestLateWorkGetsAFileThatIsReadAfterItsStage(t *testing.T) {
 	due := command.Read{Name: "state", Script: "printf due"}
 	var updated struct {
@@ -79,14 +82,46 @@ func TestLateWorkGetsAFileThatIsReadAfterItsStage(t *testing.T) {
 			})
 		},
 	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
+		deploy := func(ctx context.Context, t *testing.T) {
 			a := newArtifact(t, nil)
 			for _, a.version = range []string{"one", "two", "two"} {
-				a.expectShipped(a.client.Apply(t.Context(), afterBuild{a, role}))
+				a.expectShipped(a.client.Apply(ctx, afterBuild{a, role}))
 			}
-		})
+		}
+		t.Run(name, func(t *testing.T) { deploy(t.Context(), t) })
+		t.Run(name+", without source", func(t *testing.T) { deploy(withoutSource(t), t) })
 	}
+}
+
+// It must not run in parallel either.
+func TestCheckAfterABuildStageWithoutSource(t *testing.T) {
+	for _, collects := range []bool{false, true} {
+		r := &auditedRelease{artifact: newArtifact(t, nil)}
+		role := func(a *artifact, h *recipes.Host) {
+			want := a.read("dist/app")
+			h.After(h.Task(command.Read{Name: "version", Script: "echo one"}), func(h *recipes.Host, got recipes.Result) error {
+				if got.Stdout != want {
+					return errors.New("the host has " + got.Stdout)
+				}
+				if collects {
+					r.shipped = append(r.shipped, h.Name)
+				}
+				return nil
+			})
+		}
+		for range 2 { // the second build changes nothing
+			result, err := r.client.Apply(withoutSource(t), auditedBuild{afterBuild{r.artifact, role}, r})
+			if err != nil || !collects && len(result.Warnings) > 0 {
+				t.Errorf("collects: %t; warnings: %q; error: %v", collects, result.Warnings, err)
+			}
+		}
+	}
+}
+
+// auditedBuild shows hrun the struct with a lock that has the results.
+type auditedBuild struct {
+	afterBuild
+	audit *auditedRelease
 }
 
 func TestErrorBeforeTheBuildStageNamesIt(t *testing.T) {

@@ -117,7 +117,7 @@ func TestLateWorkWithAnOldLocalFileFails(t *testing.T) {
 			t.Run(fmt.Sprint(name, ", in the same stage: ", sameStage), func(t *testing.T) {
 				t.Parallel()
 				a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
-					if !sameStage {
+					if !sameStage && !a.lacks("out") { // after that use of a file, work without source is not renewed
 						a.locally(p, "build", a.compile(""))
 					}
 					return a.onWeb(p, func(h *recipes.Host) {

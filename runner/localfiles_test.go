@@ -177,7 +177,11 @@ func TestLocalFileWhereverItIsMade(t *testing.T) {
 		"in the same stage": func(a *artifact, h *recipes.Host) { h.Do(a.compile(""), a.upload(h)) },
 		"in the chain of an After": func(a *artifact, h *recipes.Host) {
 			after(h, recipes.Step{}, func() { h.Do(file.Content{Path: a.dir + "/dist/app", Body: a.text()}) })
-			after(h, recipes.Step{}, func() { h.Do(file.Content{Path: a.dir + "/out/app", Body: a.read("dist/app")}) })
+			path := a.dir + "/dist/app"
+			h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error {
+				h.Do(file.Content{Path: a.dir + "/out/app", Body: string(recipes.Must(os.ReadFile(path)))})
+				return nil
+			})
 		},
 		"in the same After": func(a *artifact, h *recipes.Host) {
 			after(h, recipes.Step{}, func() { h.Do(a.compile(""), a.upload(h)) })

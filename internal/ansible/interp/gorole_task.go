@@ -159,13 +159,17 @@ func (r *stepResult) combined(work *GoWork, name string) (all program.Result, un
 }
 
 // runBranch includes what a function of Host.After adds. If a check does not know the result, it
-// includes what the usual ones would lead to.
+// includes what the usual ones would lead to. See also [program.Branch.KeepsNothing].
 func runBranch(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 	code := c.task.Code.(*goStep)
 	result, unknown := c.results.combined(code.of.work, code.Branch.Of)
 	results := []program.Result{result}
 	guesses := c.outer.reachUnknown != nil
 	switch {
+	case c.ahead != nil && !code.Branch.KeepsNothing && !c.run.vars.IsAnalyzed():
+		return nil, fatalError{program.ErrEnough}
+	case guesses && !code.Branch.KeepsNothing && code.Branch.Source.Idle:
+		results = nil
 	case guesses:
 		results = []program.Result{{Changed: true}, {}, {Err: errors.New("it has failed"), Status: 1}}
 	case unknown != nil:

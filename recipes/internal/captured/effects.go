@@ -39,6 +39,9 @@ type Function struct {
 
 	Idle bool // it adds no work
 
+	// KeepsNothing is like [Effects.None], but also requires that it calls unknown code only to make its tasks.
+	KeepsNothing bool
+
 	// Samples says that it sets a variable of the build, and reads something besides its result, such as a file.
 	Samples bool
 
@@ -129,6 +132,7 @@ func (b *body) function(build, run uses, resets bool) Function {
 	fn.Acts = b.acts || b.callsBack || b.aliases
 	fn.UsesUp = b.usesHost && b.usesUp()
 	fn.None = fn.None && !fn.UsesUp
+	fn.KeepsNothing = fn.None && !b.aliases && !b.handsOver
 	fn.Waits = b.waitsForBuild()
 	fn.SetsLocal = len(b.localNames()) > 0
 	fn.Samples = fn.SetsLocal && b.samples
@@ -168,6 +172,7 @@ type body struct {
 	reads     bool // a file
 	acts      bool // it has a statement without the host
 	callsBack bool // it calls unknown code through a variable from outside it
+	handsOver bool // it does so outside the arguments of a task
 	passesOn  bool // it gives unknown code such a variable, and a value of its own
 }
 
@@ -203,6 +208,7 @@ func (b *body) read(f *ast.FuncLit) {
 	}
 	b.usesHost = b.usesHost || usesAny(f.Body, b.hosts)
 	var calls []*ast.CallExpr // that get one of its own values, but no host
+	var tasksEnd token.Pos    // of the latest call that adds tasks
 	for n := range ast.Preorder(f.Body) {
 		for _, w := range writesOf(n) {
 			b.set(w.to, w.addsUp)
@@ -223,8 +229,12 @@ func (b *body) read(f *ast.FuncLit) {
 			if !plain && !usesAny(n, b.hosts) && b.usesOwn(n) {
 				calls = append(calls, n)
 			}
+			if b.addsTasks(n) {
+				tasksEnd = max(tasksEnd, n.End())
+			}
 			if _, literal := n.Fun.(*ast.FuncLit); !literal && !b.own[rootOf(n.Fun)] { // this loop reads its own closures
-				b.readCallee(n)
+				callsBack := b.readsCallback(n)
+				b.handsOver = b.handsOver || callsBack && n.Pos() >= tasksEnd
 			}
 		}
 	}
@@ -234,6 +244,20 @@ func (b *body) read(f *ast.FuncLit) {
 	for _, call := range calls {
 		b.noteReceiver(call)
 	}
+}
+
+func (b *body) addsTasks(call *ast.CallExpr) bool {
+	return slices.Contains(b.hosts, rootOf(call.Fun)) && slices.Contains([]string{"Do", "DoThen", "Task", "Debug"}, nameOf(call.Fun))
+}
+
+// readsCallback is like [body.readCallee], and reports whether that call leads to unknown code.
+func (b *body) readsCallback(call *ast.CallExpr) bool {
+	earlier := b.callsBack
+	b.callsBack = false
+	b.readCallee(call)
+	found := b.callsBack
+	b.callsBack = earlier || found
+	return found
 }
 
 // isSample reports whether an expression reads a file, or has a call that does not depend on the function's own values.

@@ -55,6 +55,25 @@ func TestEffects(t *testing.T) {
 	}
 }
 
+func TestKeepsNothing(t *testing.T) {
+	for body, want := range map[string]bool{
+		`if r.Changed { h.Do(task) }`:                     true,
+		`h.Task(s.library.Task(r.Stdout)).Notify(reload)`: true,
+		`return fmt.Errorf("%s", r.Stdout)`:               true,
+		`s.healthy[h.Name] = true`:                        false,
+		`up = true`:                                       false,
+		`log.Print(r.Stdout)`:                             false,
+		`h.Do(task); return s.store.Save(h.Name, r)`:      false,
+		`row := s.rows[h.Name]; row.Status = r.Stdout`:    false,
+	} {
+		source := "package p; func (s *S) Build(p *Play) { up := false; h.After(step, func(h *Host, r Result) error {" + body + "}) }"
+		got := captured.Parse([]byte(source), func() [][]byte { return nil }).Functions()[1]
+		if got.KeepsNothing != want {
+			t.Errorf("%s: got %t", body, got.KeepsNothing)
+		}
+	}
+}
+
 func TestHostMayHaveAnAlias(t *testing.T) {
 	for body, idle := range map[string]bool{"host.Do(task)": false, "log.Print(r)": true} {
 		source := "package p; func role(h H) { h.After(step, func(host H, r Result) {" + body + "}) }"

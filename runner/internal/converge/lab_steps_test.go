@@ -138,7 +138,13 @@ func block(b program.Block) *program.Step {
 
 // branch is the work that depends on the result of a [named] step.
 func branch(of string, expand func(program.Result) (program.Expansion, error)) *program.Step {
-	return newStep("branch", program.Step{Kind: program.After, Branch: &program.Branch{Of: of, OfTitle: of, Expand: expand}}, nil)
+	return newStep("branch", program.Step{Kind: program.After, Branch: &program.Branch{Of: of, OfTitle: of, KeepsNothing: true, Expand: expand}}, nil)
+}
+
+// keeping makes a branch one whose function may keep its result.
+func keeping(branch *program.Step) *program.Step {
+	branch.Branch.KeepsNothing = false
+	return branch
 }
 
 // ifChanged is a branch with one of two steps.

@@ -128,7 +128,7 @@ func (f *Fleet) TakeLocalChanges() (changes []LocalChange, branches []LocalBranc
 		if it.expansion.early {
 			from = 0
 		}
-		if from > 0 && (from < len(steps) || !it.step.Branch.Once) || it.expansion.early && !it.onlyCollects() {
+		if from > 0 && (from < len(steps) || !it.step.Branch.Once) || it.expansion.early {
 			branches = append(branches, LocalBranch{it.step.Caller.Short(), it.outline(it.expansion.steps), func() []stepid.Step {
 				again := it.outline(it.expandAgain())
 				return again[min(from, len(again)):]
@@ -200,13 +200,17 @@ func (it *item) onlyCollects() bool {
 	return it.step.Branch.Once && len(it.expansion.steps) == 0 && it.expansion.err == nil
 }
 
-// expandedTooEarly reports whether a branch has other work now that the control node has changed.
+// expandedTooEarly reports whether a branch has other work now that the control node has changed, or
+// another function may have set a variable for it.
 func (it *item) expandedTooEarly() bool {
-	e, count := it.expansion, it.host.fleet.local.count.Load()
-	if e.taken || e.localChanges == count || it.host.fleet.cfg.Check || it.onlyCollects() {
+	e, fleet := it.expansion, it.host.fleet
+	changes, calls := fleet.local.count.Load(), fleet.impureCalls.Load()
+	newFiles := e.localChanges != changes && !fleet.cfg.Check && !it.onlyCollects()
+	newVariables := e.impureCalls != calls && it.step.Branch.KeepsNothing
+	if e.taken || !newFiles && !newVariables {
 		return false
 	}
-	e.localChanges = count
+	e.localChanges, e.impureCalls = changes, calls
 	items := descendants(e.items)
 	if slices.ContainsFunc(items, func(it *item) bool { return it.reported || it.started != nil || it.failures > 0 }) {
 		return false
@@ -232,15 +236,6 @@ func (w *remainingWork) localChangeAhead() (ahead, wait bool) {
 		}
 	}
 	return ahead, false
-}
-
-// expandsOnlyWhenReached reports whether a branch is not expanded in advance. A change of the control node would make
-// the run call its function again, which may add its work only once.
-func (w *remainingWork) expandsOnlyWhenReached(b *program.Branch, waitsForChange bool) bool {
-	if waitsForChange {
-		return !b.Source.Pure
-	}
-	return b.Source.KeepsState && w.next != nil && !w.host.fleet.cfg.Check && w.host.SharesKernel()
 }
 
 func (it *item) runsScript() bool { return has(it.effects("").Alters, effect.Anything) }

@@ -4,8 +4,10 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/forecast"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -21,6 +23,7 @@ type expansion struct {
 	steps        []*program.Step
 	localChanges int64 // how many there had been; see local_files.go
 	early        bool  // it has joined a chain after one more
+	impureCalls  int64 // see [Fleet.impureCalls]
 }
 
 // source returns the item whose result the branch needs, or nil if the run has left it out.
@@ -56,13 +59,17 @@ func (it *item) expand(r program.Result) *expansion {
 		}
 	}
 	var made program.Expansion
-	e := &expansion{result: r, localChanges: it.host.fleet.local.count.Load()}
+	fleet := it.host.fleet
+	e := &expansion{result: r, localChanges: fleet.local.count.Load(), impureCalls: fleet.impureCalls.Load()}
 	e.err = fault.Protect(func() (err error) {
 		made, err = it.step.Branch.Expand(r)
 		return err
 	})
+	if !it.step.Branch.KeepsNothing {
+		fleet.impureCalls.Add(1)
+	}
 	mask := &it.host.events.Mask
-	it.host.fleet.conceal(made.Secrets...)
+	fleet.conceal(made.Secrets...)
 	in := it.scope
 	in.dynamic = true
 	in.lazy = false
@@ -93,7 +100,15 @@ func (it *item) settleBranch() error {
 }
 
 // declareBranchEffects declares the effects of all work that the branch has for a result that is changed, ok or failed.
+// A function that might keep those counts as a task that declares nothing, unless it adds no work.
 func (it *item) declareBranchEffects() {
+	if b := it.step.Branch; !b.KeepsNothing {
+		if !b.Source.Idle {
+			unknown := effect.Effects{Alters: ofHost(it.host.Name, effect.Undeclared.Of(it.step.Mention()))}
+			it.addToForecast(it.view(), it.host.machine(), forecast.Change{Effects: unknown})
+		}
+		return
+	}
 	for _, r := range []program.Result{{Changed: true}, {}, {Err: errors.New("it has failed"), Status: 1}} {
 		var made program.Expansion
 		_ = fault.Protect(func() (err error) { // the real result may well do

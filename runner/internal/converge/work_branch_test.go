@@ -171,6 +171,16 @@ func TestBranchFollowsTheRealResult(t *testing.T) {
 		trips:   "probe x a | probe no | apply x, guard a, apply no",
 		results: "x changed, a ok, no changed",
 	}, {
+		rule:    "a function that may keep its result is called only when it is reached",
+		work:    steps{differs("x"), inSync("a", named), keeping(ifChanged("a", differs("yes"), differs("no")))},
+		trips:   "probe x a | apply x, guard a | probe no | apply no",
+		results: "x changed, a ok, no changed",
+	}, {
+		rule:    "a check gives it no made-up result, so later results are provisional",
+		check:   true,
+		work:    steps{script("a", named), keeping(ifChanged("a", differs("yes"), differs("no"))), inSync("b")},
+		results: "a planned, branch waiting, b ok provisionally",
+	}, {
 		rule:    "work for a result that was only expected is dropped",
 		work:    steps{differs("x"), inSync("a", named), either},
 		on:      incidents{"apply x": {sets("a", "other")}},

@@ -156,7 +156,8 @@ func (w *remainingWork) branch(it *item) []*item {
 // enter visits the work of a branch.
 func (w *remainingWork) enter(it *item, r program.Result) []*item {
 	ahead, wait := w.localChangeAhead()
-	if w.expandsOnlyWhenReached(it.step.Branch, wait) {
+	b := it.step.Branch
+	if !b.KeepsNothing && w.next != nil || wait && !b.Source.Pure { // after the change, another call may add no work
 		w.cut = true
 		return nil
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 // A function of After or a deferred task may use a file only for its real result, so a new build looks the same.
-// The later stages come from a new build anyway if the source shows that they ask for the new file, and nothing
+// The later stages come from a new build anyway if the source or a trace shows that they ask for the new file, and nothing
 // ties them to the running build. Otherwise [lateCheck] tests them once they have run.
 
 // renewsLateWork reports whether to replace the later stages, although no step of theirs is known to differ.
@@ -19,7 +19,25 @@ func (c *comparison) renewsLateWork() bool {
 	if keepsValues || len(c.inputWrites()) == 0 || !program.OutlineOf(c.last.Context()).Hides() {
 		return false
 	}
+	if !program.OutlineOf(c.last.Context()).HasSource() {
+		return c.repeatsStagesRun() && c.wantsNewWithoutSource()
+	}
 	return c.repeatsStagesRun() && c.wantedVersion() == stepid.NewVersion
+}
+
+// wantsNewWithoutSource stands in for [comparison.wantedVersion].
+func (c *comparison) wantsNewWithoutSource() bool {
+	cleansUp := func(fn *program.AfterFunc) bool { return fn.CleansUp }
+	hasLateWork := false
+	for at := c.at + 1; at < len(c.done); at++ {
+		late := slices.DeleteFunc(stepsOf(c.last, at), func(s stepid.Step) bool { return !s.Late })
+		mayNeedOld := func(s stepid.Step) bool { return s.Rescues || c.mayKeepOldFile(s, at) }
+		if slices.ContainsFunc(late, mayNeedOld) || slices.ContainsFunc(program.OutlineOf(c.last.Context()).AfterFuncs(at), cleansUp) {
+			return false
+		}
+		hasLateWork = hasLateWork || len(late) > 0
+	}
+	return hasLateWork && !c.usesFilesBefore(c.last, c.at)
 }
 
 // repeatsStagesRun reports whether every new build is likely to have the same values in the stages that have run.

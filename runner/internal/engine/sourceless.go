@@ -25,9 +25,6 @@ type fileAccess struct {
 // lists reports whether each build counts as one that reads data, since the system does not count a listing.
 func (a fileAccess) lists() bool { return a.unseen == fileaccess.Lists }
 
-// enoughObservations must agree, since the trace also has the calls of other goroutines.
-const enoughObservations = 3
-
 // observe finds out how a play without source uses files, and returns a newer play to run. The result also has
 // what hrun itself does in a build, such as the search for Ansible's plugins.
 func (b *builder) observe(ctx context.Context, play *recipes.Play) (*recipes.Play, error) {
@@ -59,15 +56,38 @@ func (b *builder) observeBuild() (kind fileaccess.Kind) {
 	return kind
 }
 
-// usesFilesAfter reports whether a build uses files once it has added a stage.
+// usesFilesBefore reports whether a build uses files until it has added a stage.
+func (b *builder) usesFilesBefore(play *recipes.Play, stage int) bool {
+	return inEveryTrace(func() fileaccess.Kind {
+		before, _ := b.observeAround(play, stage)
+		return before
+	})
+}
+
+// usesFilesAfter is like usesFilesBefore, for the rest of the build.
 func (b *builder) usesFilesAfter(play *recipes.Play, stage int) bool {
+	return inEveryTrace(func() fileaccess.Kind {
+		_, after := b.observeAround(play, stage)
+		return after
+	})
+}
+
+// observeAround assumes the most if it cannot find the stage.
+func (b *builder) observeAround(play *recipes.Play, stage int) (before, after fileaccess.Kind) {
 	matchers := stagesUpTo(play, stage+1).Matchers()
-	for range enoughObservations {
-		paused := b.pause(play, stage, matchers)
-		if paused == nil {
-			return true
-		}
-		kind := fileaccess.Observe(func() { b.finish(paused) })
+	var paused *pausedBuild
+	before = fileaccess.Observe(func() { paused = b.pause(play, stage, matchers) })
+	if paused == nil {
+		return fileaccess.Lists, fileaccess.Lists
+	}
+	after = fileaccess.Observe(func() { b.finish(paused) })
+	return before, after
+}
+
+// inEveryTrace takes several, since a trace also has the calls of other goroutines.
+func inEveryTrace(observe func() fileaccess.Kind) bool {
+	for range 3 {
+		kind := observe()
 		if kind == fileaccess.None {
 			return false
 		}
