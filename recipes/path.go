@@ -12,8 +12,9 @@ import (
 //
 //	source, err := file.Local(p.Path("files/app.tar.gz"))
 //
-// A program that runs without its source looks next to its executable instead. An absolute path
-// is returned as it is.
+// A program that was built with -trimpath looks for its module around the inventory, the working
+// directory and its executable, in that order. Without its source, a program looks next to its
+// executable instead. An absolute path is returned as it is.
 func (p *Play) Path(name string) string {
 	if filepath.IsAbs(name) {
 		return name
