@@ -37,7 +37,7 @@ func (h *Host) newAfterFunc(b *branch, source captured.Function) *program.AfterF
 			UsesUp:      source.UsesUp,
 			Idle:        source.Idle,
 			Samples:     source.Samples,
-			KeepsSample: source.KeepsSample,
+			KeepsRandom: source.KeepsRandom,
 			KeepsState:  !source.Idle && (source.SetsLocal || source.Collects),
 			MayRead:     source.MayRead,
 			Collects:    source.Collects,

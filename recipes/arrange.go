@@ -124,7 +124,7 @@ func (h *Host) arrange(scope string) {
 	canExpand := !h.expanding && program.BuildOf(h.play.Context()).OrderScope == ""
 	for i, c := range calls {
 		// Only their functions differ. This play will run, so made-up results must not set anything.
-		if c.branch != nil && count[ids[i]] > 1 && canExpand && c.branch.effects.None {
+		if c.branch != nil && count[ids[i]] > 1 && canExpand && c.branch.keepsNothing {
 			ids[i] += stepid.SumOfSet(h.likelyContent(c.branch).Texts)
 		}
 	}

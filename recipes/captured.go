@@ -65,7 +65,7 @@ const afterHint = "add that work inside the function, or use Play.Result in a la
 func (h *Host) checkCaptured(b *branch) {
 	fn := h.play.afterFunction(b.caller)
 	fn.Once = fn.Once || pointsTo(h.play.recipe, fn.OnceIn)
-	b.effects, b.usesUp, b.keepsNothing = fn.Effects, fn.UsesUp, fn.KeepsNothing
+	b.effects, b.usesUp = fn.Effects, fn.UsesUp
 	inPlaybook := program.BuildOf(h.play.Context()).OrderScope != ""
 	callable := !inPlaybook && !fn.Waits && (h.frame == nil || fn.Idle) // a frame would keep the tasks in YAML that it adds
 	compared := (fn.Field != "" || fn.Late != "" && (fn.SetsLocal || !fn.Lasts)) && callable && !fn.Once

@@ -195,7 +195,7 @@ func (l *lowering) branch(s *program.Step, b *branch) *program.Branch {
 	if b.function != nil && b.function.Source != nil {
 		source = *b.function.Source
 	}
-	return &program.Branch{Of: b.of.options.name, OfTitle: b.of.title, Once: b.effects.Once, Source: source, KeepsNothing: b.outermost().keepsNothing, Expand: func(r program.Result) (program.Expansion, error) {
+	return &program.Branch{Of: b.of.options.name, OfTitle: b.of.title, Once: b.effects.Once, Source: source, KeepsNothing: b.keepsNothing, Expand: func(r program.Result) (program.Expansion, error) {
 		l := inner
 		result, err := resultOf(b.of, r)
 		if err != nil {

@@ -72,6 +72,10 @@ func (h *Host) After(s Step, then func(h *Host, r Result) error) {
 		if h.play != nil && h.play.onceStage(s) != nil {
 			b.then = h.play.withSharedResult(s, then)
 		}
+		if h.play != nil {
+			file, line := b.caller.Position()
+			b.keepsNothing = h.play.sourceFile(file).functions[line].KeepsNothing
+		}
 		if h.play != nil && !h.expanding {
 			h.checkCaptured(b)
 		}
@@ -109,7 +113,7 @@ type branch struct {
 	function     *program.AfterFunc // nil if it is nested
 	usesUp       bool               // see [captured.Function.UsesUp]
 	previews     bool               // see [stepid.Step.Likely]
-	keepsNothing bool               // see [program.Branch.KeepsNothing]; only for the outermost
+	keepsNothing bool               // see [program.Branch.KeepsNothing]
 	stageTags    []string           // for [Host.callAgain]
 	added        []Work             // by the last call of the run
 	likely       []Work             // see [Host.previewed]
@@ -118,14 +122,6 @@ type branch struct {
 	namesakes []*branch // see [Host.noteNamesakes]
 	keys      []string  // of all namesakes, in the first; see [Host.keysOf]
 	scope     string    // for [Host.arrange]; empty if its work stays as it is
-}
-
-// outermost returns the branch that the build has added, which may be this one.
-func (b *branch) outermost() *branch {
-	for b.outer != nil {
-		b = b.outer
-	}
-	return b
 }
 
 // cleansUp is like [section.cleansUp], and includes the branches around this one.

@@ -32,6 +32,10 @@ func (s statusSurvey) Build(p *recipes.Play) error {
 			s.seen[r.Stdout] = true
 			return nil
 		})
+		h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error {
+			h.After(status, s.note)
+			return nil
+		})
 		wasUp := false
 		h.After(status, func(_ *recipes.Host, r recipes.Result) error {
 			if r.Stdout == "up" {
@@ -45,6 +49,11 @@ func (s statusSurvey) Build(p *recipes.Play) error {
 		})
 		return nil
 	}))
+}
+
+func (s statusSurvey) note(_ *recipes.Host, r recipes.Result) error {
+	s.seen[r.Stdout] = true
+	return nil
 }
 
 // remoteClient has a host with an SSH connection, for which hrun looks further ahead than for a local one.

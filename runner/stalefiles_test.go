@@ -1,6 +1,7 @@
 package runner_test
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -226,6 +227,31 @@ func TestLocalFilesThatAddAStageBesideAfter(t *testing.T) {
 		return nil
 	})
 	a.expectShipped(a.client.Apply(t.Context(), a))
+}
+
+// It must not run in parallel, since the reads of other tests would count.
+func TestLocalFilesThatAddAStageWithOnlyAfter(t *testing.T) {
+	for name, ctx := range map[string]context.Context{"with source": t.Context(), "without source": withoutSource(t)} {
+		for _, early := range []bool{false, true} {
+			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+				made := recipes.Must(filepath.Glob(a.dir + "/dist/*"))
+				a.locally(p, "build", a.compile(""))
+				if !early {
+					made = recipes.Must(filepath.Glob(a.dir + "/dist/*"))
+				}
+				for range made {
+					p.AddError(a.onWeb(p, func(h *recipes.Host) {
+						h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error { h.Do(a.content()); return nil })
+					}))
+				}
+				return nil
+			})
+			_, err := a.client.Apply(ctx, a)
+			if err != nil || a.lacks("out/app") != early {
+				t.Errorf("%s, early: %t; the host lacks the file: %t; error: %v", name, early, a.lacks("out/app"), err)
+			}
+		}
+	}
 }
 
 // versionReport collects results in a map that each build replaces, and then ships the files that it has made.

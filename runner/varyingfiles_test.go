@@ -171,7 +171,7 @@ func TestRandomValueThatAfterKeepsForTheProgram(t *testing.T) {
 			t.Errorf("error: %v", err)
 		}
 		result, err := r.client.Apply(withoutSource(t), r)
-		if err != nil || !strings.Contains(fmt.Sprint(result.Warnings), "has given another value") {
+		if err != nil || !strings.Contains(fmt.Sprint(result.Warnings), "has added other work") {
 			t.Errorf("without source, the warnings are %q; error: %v", result.Warnings, err)
 		}
 	}

@@ -44,7 +44,7 @@ type AfterSource struct {
 	Pure        bool // it has no effect besides its work
 	Idle        bool // it adds no work
 	Samples     bool // it sets a variable for later functions, to a value that another call may not give
-	KeepsSample bool // it keeps such a value for the program
+	KeepsRandom bool // it keeps a random value for the program
 	KeepsState  bool // it may add work, and sets a variable or a field
 	MayRead     bool // it may read a file itself
 	Collects    bool // it keeps a result for the program

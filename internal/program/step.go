@@ -192,8 +192,8 @@ type Branch struct {
 	Once        bool        // it adds to a list or a count of the program
 	Source      AfterSource // zero if that was not found
 
-	// KeepsNothing says that the source of the function, or of one around it, shows that it only adds work. Any
-	// other might keep a result that is only expected, so a host calls it only once it has reached it.
+	// KeepsNothing says that the function's source shows that it only adds work. Any other
+	// might keep a result that is only expected, so a host calls it only once it has reached it.
 	KeepsNothing bool
 
 	Expand func(Result) (Expansion, error)

@@ -20,6 +20,11 @@ func TestGoRoleKeepsNoExpectedResult(t *testing.T) {
 			seen[r.Stdout] = true
 			return nil
 		})
+		h.After(status, func(h *recipes.Host, r recipes.Result) error {
+			seen[r.Stdout] = true
+			h.Do(file.Content{Path: path + ".copy", Body: r.Stdout})
+			return nil
+		})
 		return nil
 	})
 	l.check(l.play("\nroles: [app]"))

@@ -278,7 +278,8 @@ func (w *World) Ranks(host, word string) {
 	}
 }
 
-// Pending returns the names of the host's pending handlers, in declared order.
+// Pending returns the names of the host's pending handlers, in declared order. It leaves out tasks
+// with IfChanged; the next [World.Apply] shows those.
 func (w *World) Pending(host string) []string {
 	var pending []string
 	seen := map[string]bool{}

@@ -170,6 +170,8 @@ func runBranch(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 		return nil, fatalError{program.ErrEnough}
 	case guesses && !code.Branch.KeepsNothing && code.Branch.Source.Idle:
 		results = nil
+	case guesses && code.Branch.Source.Collects:
+		return nil, *c.outer.reachUnknown
 	case guesses:
 		results = []program.Result{{Changed: true}, {}, {Err: errors.New("it has failed"), Status: 1}}
 	case unknown != nil:

@@ -6,6 +6,7 @@ package fileaccess
 
 import (
 	"bytes"
+	"io"
 	"runtime/trace"
 	"slices"
 	"time"
@@ -21,16 +22,41 @@ const (
 	Lists      // it has tried to list a directory
 )
 
-// patience is how long Observe waits for another trace to end, such as that of a concurrent call.
+// patience is how long an observer waits for another trace to end, such as that of a concurrent call.
 const patience = time.Second
+
+// Observer records traces. The zero value is ready.
+type Observer struct {
+	blocked bool // by another trace, so it does not wait again
+}
 
 // Observe calls a function, and returns what any goroutine has done meanwhile through package os. If another
 // trace goes on for too long, it cannot tell, and returns [Lists].
-func Observe(fn func()) Kind {
-	recorded, traced := record(fn)
-	if !traced {
+func (o *Observer) Observe(fn func()) Kind {
+	var buffer bytes.Buffer
+	o.start(&buffer)
+	if o.blocked {
+		fn()
 		return Lists
 	}
+	func() {
+		defer trace.Stop()
+		fn()
+	}()
+	return kindIn(buffer.Bytes())
+}
+
+func (o *Observer) start(w io.Writer) {
+	end := time.Now().Add(patience)
+	err := trace.Start(w)
+	for err != nil && !o.blocked && time.Now().Before(end) {
+		time.Sleep(5 * time.Millisecond)
+		err = trace.Start(w)
+	}
+	o.blocked = err != nil
+}
+
+func kindIn(recorded []byte) Kind {
 	hasAny := func(names ...string) bool {
 		return slices.ContainsFunc(names, func(name string) bool {
 			withLength := append([]byte{byte(len(name))}, name...)
@@ -47,24 +73,4 @@ func Observe(fn func()) Kind {
 		return Tests
 	}
 	return None
-}
-
-// record calls a function, even if it cannot start a trace.
-func record(fn func()) (recorded []byte, traced bool) {
-	var buffer bytes.Buffer
-	end := time.Now().Add(patience)
-	err := trace.Start(&buffer)
-	for err != nil && time.Now().Before(end) {
-		time.Sleep(5 * time.Millisecond)
-		err = trace.Start(&buffer)
-	}
-	if err != nil {
-		fn()
-		return nil, false
-	}
-	func() {
-		defer trace.Stop()
-		fn()
-	}()
-	return buffer.Bytes(), true
 }

@@ -41,7 +41,7 @@ func TestObserve(t *testing.T) {
 			others.Wait()
 		}, Lists},
 	} {
-		got := Observe(c.fn)
+		got := new(Observer).Observe(c.fn)
 		if got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
@@ -55,7 +55,7 @@ func TestObserveBesideAnotherTrace(t *testing.T) {
 	}
 	defer trace.Stop()
 	called := false
-	got := Observe(func() { called = true })
+	got := new(Observer).Observe(func() { called = true })
 	if got != Lists || !called || !trace.IsEnabled() {
 		t.Errorf("got %v; called: %v; still tracing: %v", got, called, trace.IsEnabled())
 	}
@@ -68,11 +68,11 @@ func TestObserveStopsAfterAPanic(t *testing.T) {
 			t.Errorf("panic: %v; still tracing: %v", cause, trace.IsEnabled())
 		}
 	}()
-	Observe(func() { panic("in Build") })
+	new(Observer).Observe(func() { panic("in Build") })
 }
 
 func BenchmarkObserve(b *testing.B) {
 	for b.Loop() {
-		Observe(func() {})
+		new(Observer).Observe(func() {})
 	}
 }

@@ -39,14 +39,11 @@ type Function struct {
 
 	Idle bool // it adds no work
 
-	// KeepsNothing is like [Effects.None], but also requires that it calls unknown code only to make its tasks.
-	KeepsNothing bool
+	KeepsNothing bool // it is known to do nothing else; see keeps.go
+	KeepsRandom  bool // it seems to keep a random value for the program
 
 	// Samples says that it sets a variable of the build, and reads something besides its result, such as a file.
 	Samples bool
-
-	// KeepsSample is like Samples, for a variable that outlives the build.
-	KeepsSample bool
 
 	// Untouched says that it collects nothing, or that the build alters nothing. Lasts says that another build
 	// seems to leave what it has collected, and MayLast that it does so if its conditions are false.
@@ -84,7 +81,10 @@ func (f *File) Functions() map[int]Function {
 	}
 	found := map[int]Function{}
 	for line, b := range f.bodies() {
-		found[line] = b.function(build, run, f.resets(b.build, build))
+		fn, given := b.function(build, run, f.resets(b.build, build)), b.call.Args[1]
+		fn.KeepsNothing = !fn.UsesUp && f.calleeOnlyAddsWork(given, b.declaration, map[*ast.BlockStmt]bool{})
+		fn.KeepsRandom = fn.Collects && b.keepsDrawnValue(f.functionOf(given, b.declaration))
+		found[line] = fn
 	}
 	return found
 }
@@ -132,11 +132,9 @@ func (b *body) function(build, run uses, resets bool) Function {
 	fn.Acts = b.acts || b.callsBack || b.aliases
 	fn.UsesUp = b.usesHost && b.usesUp()
 	fn.None = fn.None && !fn.UsesUp
-	fn.KeepsNothing = fn.None && !b.aliases && !b.handsOver
 	fn.Waits = b.waitsForBuild()
 	fn.SetsLocal = len(b.localNames()) > 0
 	fn.Samples = fn.SetsLocal && b.samples
-	fn.KeepsSample = fn.Collects && b.samples
 	fn.MayRead = b.samples || b.reads
 	fn.FillsKept = b.keeps(b.localNames())
 	fn.AddsUp = b.addsUp()
@@ -172,7 +170,6 @@ type body struct {
 	reads     bool // a file
 	acts      bool // it has a statement without the host
 	callsBack bool // it calls unknown code through a variable from outside it
-	handsOver bool // it does so outside the arguments of a task
 	passesOn  bool // it gives unknown code such a variable, and a value of its own
 }
 
@@ -208,7 +205,6 @@ func (b *body) read(f *ast.FuncLit) {
 	}
 	b.usesHost = b.usesHost || usesAny(f.Body, b.hosts)
 	var calls []*ast.CallExpr // that get one of its own values, but no host
-	var tasksEnd token.Pos    // of the latest call that adds tasks
 	for n := range ast.Preorder(f.Body) {
 		for _, w := range writesOf(n) {
 			b.set(w.to, w.addsUp)
@@ -229,12 +225,8 @@ func (b *body) read(f *ast.FuncLit) {
 			if !plain && !usesAny(n, b.hosts) && b.usesOwn(n) {
 				calls = append(calls, n)
 			}
-			if b.addsTasks(n) {
-				tasksEnd = max(tasksEnd, n.End())
-			}
 			if _, literal := n.Fun.(*ast.FuncLit); !literal && !b.own[rootOf(n.Fun)] { // this loop reads its own closures
-				callsBack := b.readsCallback(n)
-				b.handsOver = b.handsOver || callsBack && n.Pos() >= tasksEnd
+				b.readCallee(n)
 			}
 		}
 	}
@@ -244,20 +236,6 @@ func (b *body) read(f *ast.FuncLit) {
 	for _, call := range calls {
 		b.noteReceiver(call)
 	}
-}
-
-func (b *body) addsTasks(call *ast.CallExpr) bool {
-	return slices.Contains(b.hosts, rootOf(call.Fun)) && slices.Contains([]string{"Do", "DoThen", "Task", "Debug"}, nameOf(call.Fun))
-}
-
-// readsCallback is like [body.readCallee], and reports whether that call leads to unknown code.
-func (b *body) readsCallback(call *ast.CallExpr) bool {
-	earlier := b.callsBack
-	b.callsBack = false
-	b.readCallee(call)
-	found := b.callsBack
-	b.callsBack = earlier || found
-	return found
 }
 
 // isSample reports whether an expression reads a file, or has a call that does not depend on the function's own values.

@@ -55,18 +55,46 @@ func TestEffects(t *testing.T) {
 	}
 }
 
-func TestKeepsNothing(t *testing.T) {
+func TestKeepsRandom(t *testing.T) {
 	for body, want := range map[string]bool{
-		`if r.Changed { h.Do(task) }`:                     true,
-		`h.Task(s.library.Task(r.Stdout)).Notify(reload)`: true,
-		`return fmt.Errorf("%s", r.Stdout)`:               true,
-		`s.healthy[h.Name] = true`:                        false,
-		`up = true`:                                       false,
-		`log.Print(r.Stdout)`:                             false,
-		`h.Do(task); return s.store.Save(h.Name, r)`:      false,
-		`row := s.rows[h.Name]; row.Status = r.Stdout`:    false,
+		`s.token = rand.Text(); h.Do(send(s.token))`:                    true,
+		`id := rand.Text(); s.ids[h.Name] = "id-" + id; h.Do(send(id))`: true,
+		`s.out[h.Name] = r.Stdout; id := rand.Text(); h.Do(send(id))`:   false,
+		`s.out[h.Name] = parse(r.Stdout); s.at = time.Now()`:            false,
+		`data, err := os.ReadFile(path); s.old = data`:                  false,
 	} {
-		source := "package p; func (s *S) Build(p *Play) { up := false; h.After(step, func(h *Host, r Result) error {" + body + "}) }"
+		source := "package p; func (s *S) Build(p *Play) { h.After(step, func(h *Host, r Result) error {" + body + "}) }"
+		got := captured.Parse([]byte(source), func() [][]byte { return nil }).Functions()[1]
+		if got.KeepsRandom != want {
+			t.Errorf("%s: got %t", body, got.KeepsRandom)
+		}
+	}
+}
+
+func TestKeepsNothing(t *testing.T) {
+	const helpers = `
+func (s *S) mark(h *Host, r Result) error { row := s.rows[h.Name]; row.Up = true }
+func install(h *Host, v V) { if len(v.Name) > 0 { h.Do(v.Task()); install(h, v.Next) } }
+func restore(h *Host) error { h.Do(task) }`
+	for body, want := range map[string]bool{
+		`if r.Changed { h.Do(task) }`:                                  true,
+		`h.Task(s.library.Task(r.Stdout)).Notify(reload)`:              true,
+		`return fmt.Errorf("%s", r.Stdout)`:                            true,
+		`s.healthy[h.Name] = true`:                                     false,
+		`up = true`:                                                    false,
+		`slog.Error(r.Err.Error())`:                                    false,
+		`return errors.New(r.Err.Error())`:                             true,
+		`log.Print(r.Stdout)`:                                          false,
+		`h.Do(task); return s.store.Save(h.Name, r)`:                   false,
+		`row := s.rows[h.Name]; row.Status = r.Stdout`:                 false,
+		`row := s.rows[h.Name]; return row.Take(r.Stdout)`:             false,
+		`return s.mark(h, r)`:                                          false,
+		`return json.Unmarshal([]byte(r.Stdout), s.out)`:               false,
+		`h.After(next, func(h *Host, r Result) error { up = true })`:   false,
+		`var v V; json.Unmarshal([]byte(r.Stdout), &v); install(h, v)`: true,
+		`h.Try(func(h *Host) error { h.Do(task) }).Rescue(restore)`:    true,
+	} {
+		source := "package p; func (s *S) Build(p *Play) { up := false; h.After(step, func(h *Host, r Result) error {" + body + "}) }" + helpers
 		got := captured.Parse([]byte(source), func() [][]byte { return nil }).Functions()[1]
 		if got.KeepsNothing != want {
 			t.Errorf("%s: got %t", body, got.KeepsNothing)

@@ -128,7 +128,7 @@ type Fleet struct {
 	memory  sync.Map                  // see [program.Surroundings.Memory]
 	kernels sync.Map                  // boot ID to *queue; see [queueEntry.awaitFiles]
 
-	impureCalls atomic.Int64 // of the branches without [program.Branch.KeepsNothing], on any host
+	keepingCalls atomic.Int64 // of the branches without [program.Branch.KeepsNothing], on any host
 
 	// Any host may add to these, each of which has its own lock:
 	local        localChanges

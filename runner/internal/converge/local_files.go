@@ -204,13 +204,13 @@ func (it *item) onlyCollects() bool {
 // another function may have set a variable for it.
 func (it *item) expandedTooEarly() bool {
 	e, fleet := it.expansion, it.host.fleet
-	changes, calls := fleet.local.count.Load(), fleet.impureCalls.Load()
+	changes, calls := fleet.local.count.Load(), fleet.keepingCalls.Load()
 	newFiles := e.localChanges != changes && !fleet.cfg.Check && !it.onlyCollects()
-	newVariables := e.impureCalls != calls && it.step.Branch.KeepsNothing
+	newVariables := e.keepingCalls != calls && it.step.Branch.KeepsNothing
 	if e.taken || !newFiles && !newVariables {
 		return false
 	}
-	e.localChanges, e.impureCalls = changes, calls
+	e.localChanges, e.keepingCalls = changes, calls
 	items := descendants(e.items)
 	if slices.ContainsFunc(items, func(it *item) bool { return it.reported || it.started != nil || it.failures > 0 }) {
 		return false

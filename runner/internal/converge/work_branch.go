@@ -23,7 +23,7 @@ type expansion struct {
 	steps        []*program.Step
 	localChanges int64 // how many there had been; see local_files.go
 	early        bool  // it has joined a chain after one more
-	impureCalls  int64 // see [Fleet.impureCalls]
+	keepingCalls int64 // see [Fleet.keepingCalls]
 }
 
 // source returns the item whose result the branch needs, or nil if the run has left it out.
@@ -60,13 +60,13 @@ func (it *item) expand(r program.Result) *expansion {
 	}
 	var made program.Expansion
 	fleet := it.host.fleet
-	e := &expansion{result: r, localChanges: fleet.local.count.Load(), impureCalls: fleet.impureCalls.Load()}
+	e := &expansion{result: r, localChanges: fleet.local.count.Load(), keepingCalls: fleet.keepingCalls.Load()}
 	e.err = fault.Protect(func() (err error) {
 		made, err = it.step.Branch.Expand(r)
 		return err
 	})
 	if !it.step.Branch.KeepsNothing {
-		fleet.impureCalls.Add(1)
+		fleet.keepingCalls.Add(1)
 	}
 	mask := &it.host.events.Mask
 	fleet.conceal(made.Secrets...)

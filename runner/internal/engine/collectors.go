@@ -67,21 +67,22 @@ func (c *collected) wouldDouble(fn *program.AfterFunc) bool {
 	return mayAddUp(fn) && (c.Unprotected() || fn.Source != nil && !c.Collected())
 }
 
-// checkRepeated takes work that includes that of another call of a function. If that has drawn a new
-// random value, the program may now have this one, and the host the first.
+// checkRepeated follows a second call of a function, whose steps are in again. If that call has drawn a new
+// random value, the program may now have the new one, and the host the first.
 func (b *builder) checkRepeated(fn *program.AfterFunc, again work) {
 	guarded := b.collected.Collected() && !b.collected.Unprotected()
-	if guarded || fn.Source != nil && !fn.Source.KeepsSample {
+	if guarded || fn.Source != nil && !fn.Source.KeepsRandom {
 		return
 	}
-	const hint = "draw the value before the run, or use Play.Password"
 	for at, ran := range bySite(fn.Added()) {
 		switch {
 		case len(again[at]) == 0 || stepid.AllAmong(ran, again[at]):
 		case fn.Source == nil:
-			b.run.events.Warn(warning.AfterVariable.Labelf("%s: hrun has called this function of After again, and it has given another value; if your program keeps that, %s", fn.Line, hint))
+			b.run.events.Warn(warning.AfterVariable.Labelf("%s: hrun has called this function of After again, and it has added other work; "+
+				"any value that it keeps for your program may differ from the host's", fn.Line))
 		default:
-			b.errAtEnd = cmp.Or(b.errAtEnd, fmt.Errorf("%s: hrun has called this function of After again, so your program may have another value than the host; %s", fn.Line, hint))
+			b.errAtEnd = cmp.Or(b.errAtEnd, fmt.Errorf("%s: hrun has called this function of After again, so your program may have another value than the host; "+
+				"draw the value before the run, or use Play.Password", fn.Line))
 		}
 	}
 }

@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/program"
@@ -38,6 +40,24 @@ func (c *comparison) wantsNewWithoutSource() bool {
 		hasLateWork = hasLateWork || len(late) > 0
 	}
 	return hasLateWork && !c.usesFilesBefore(c.last, c.at)
+}
+
+// gainsLateStage reports whether the new files add a stage that has only late work, and so no step to compare.
+// Without a paused build, the recipe may have asked for the old files, so the run fails.
+func (c *comparison) gainsLateStage(paused *sideBuild) bool {
+	if c.renewed == nil || c.renewed.chose || len(c.last.Needs())+len(c.rewritten) > 0 {
+		return false
+	}
+	if len(c.renewed.Stages) <= len(c.last.Stages) || paused != nil && len(paused.Stages) <= len(c.last.Stages) {
+		return false
+	}
+	later := program.OutlineOf(c.renewed.Context()).Between(c.at+1, len(c.renewed.Stages))
+	i := slices.IndexFunc(later, isLate)
+	if i >= 0 && paused == nil {
+		c.errAtEnd = cmp.Or(c.errAtEnd, fmt.Errorf("%s may be missing from the run: the local files of stage %s add a stage, and hrun cannot tell "+
+			"whether the recipe needs the old ones, since %s; %s", later[i].Describe(), c.done[c.at].Name, c.whyUnknown(), unknownHint))
+	}
+	return i >= 0 && paused != nil
 }
 
 // repeatsStagesRun reports whether every new build is likely to have the same values in the stages that have run.

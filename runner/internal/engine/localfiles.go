@@ -66,6 +66,7 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	c.late.written = c.late.written || len(c.inputWrites()) > 0
 	c.late.changed = cmp.Or(c.renewed, c.late.changed)
 	outdated = outdated && !c.late.onlyCounts(c.later, c.all)
+	grows := !outdated && err == nil && c.gainsLateStage(paused)
 	if outdated && c.run.engine.share != nil { // one worker cannot change the play
 		return false, fmt.Errorf("stage %s has changed a local file, but the later stages have run with the old one; in a distributed run, make the file beforehand", c.done[c.at].Name)
 	}
@@ -74,7 +75,7 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 			c.checkBothReads(ctx, paused)
 		}
 		c.early.forget()
-		outdated = paused != nil && c.renewsLateWork()
+		outdated = grows || paused != nil && c.renewsLateWork()
 	} else if outdated && err == nil {
 		kept := c.keepEarlyReads(ctx, paused)
 		outdated = !kept

@@ -18,6 +18,7 @@ import (
 
 // fileAccess is what the trace has shown.
 type fileAccess struct {
+	observer       fileaccess.Observer
 	unseen         fileaccess.Kind // the most that a build has done, if some steps have no source
 	afterLastStage bool            // it goes on to use files; only known if a function of After has no source
 }
@@ -41,7 +42,7 @@ func (b *builder) observe(ctx context.Context, play *recipes.Play) (*recipes.Pla
 	}
 	b.collected.Keep()
 	if needsWhole {
-		b.access.unseen = max(b.access.unseen, b.observeBuild())
+		b.access.unseen = leastOfTraces(b.access.unseen, b.observeBuild)
 	}
 	if needsEnd && (outline.HasSource() || b.access.unseen != fileaccess.None) {
 		b.access.afterLastStage = b.usesFilesAfter(play, last)
@@ -51,48 +52,48 @@ func (b *builder) observe(ctx context.Context, play *recipes.Play) (*recipes.Pla
 
 func (b *builder) observeBuild() (kind fileaccess.Kind) {
 	b.guarded(func() {
-		kind = fileaccess.Observe(func() { _, _ = b.plainBuild(b.facts) }) // the next build reports an error
+		kind = b.access.observer.Observe(func() { _, _ = b.plainBuild(b.facts) }) // the next build reports an error
 	})
 	return kind
 }
 
 // usesFilesBefore reports whether a build uses files until it has added a stage.
 func (b *builder) usesFilesBefore(play *recipes.Play, stage int) bool {
-	return inEveryTrace(func() fileaccess.Kind {
+	kind := leastOfTraces(fileaccess.None, func() fileaccess.Kind {
 		before, _ := b.observeAround(play, stage)
 		return before
 	})
+	return kind != fileaccess.None
 }
 
 // usesFilesAfter is like usesFilesBefore, for the rest of the build.
 func (b *builder) usesFilesAfter(play *recipes.Play, stage int) bool {
-	return inEveryTrace(func() fileaccess.Kind {
+	kind := leastOfTraces(fileaccess.None, func() fileaccess.Kind {
 		_, after := b.observeAround(play, stage)
 		return after
 	})
+	return kind != fileaccess.None
 }
 
 // observeAround assumes the most if it cannot find the stage.
 func (b *builder) observeAround(play *recipes.Play, stage int) (before, after fileaccess.Kind) {
 	matchers := stagesUpTo(play, stage+1).Matchers()
 	var paused *pausedBuild
-	before = fileaccess.Observe(func() { paused = b.pause(play, stage, matchers) })
+	before = b.access.observer.Observe(func() { paused = b.pause(play, stage, matchers) })
 	if paused == nil {
 		return fileaccess.Lists, fileaccess.Lists
 	}
-	after = fileaccess.Observe(func() { b.finish(paused) })
+	after = b.access.observer.Observe(func() { b.finish(paused) })
 	return before, after
 }
 
-// inEveryTrace takes several, since a trace also has the calls of other goroutines.
-func inEveryTrace(observe func() fileaccess.Kind) bool {
-	for range 3 {
-		kind := observe()
-		if kind == fileaccess.None {
-			return false
-		}
+// leastOfTraces takes several, since a trace also has the calls of other goroutines. It returns no less than a known kind.
+func leastOfTraces(known fileaccess.Kind, observe func() fileaccess.Kind) fileaccess.Kind {
+	least := fileaccess.Lists
+	for n := 0; n < enoughReadingBuilds && least > known; n++ {
+		least = min(least, observe())
 	}
-	return true
+	return max(least, known)
 }
 
 // lastGoStage returns an index, or -1.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/localos/fileaccess"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
@@ -77,7 +78,7 @@ func (c *comparison) refuseUntestable(steps []stepid.Step) {
 
 // mayUseFiles reports whether the latest build has read data, or the recipe seems to read or list files.
 func (c *comparison) mayUseFiles() bool {
-	return c.readingBuilds > 0 || program.OutlineOf(c.last.Context()).ListsFiles()
+	return c.readingBuilds > 0 || c.access.unseen != fileaccess.None || program.OutlineOf(c.last.Context()).ListsFiles()
 }
 
 // outdatedListed is like outdatedAmong, for the steps that the stage lists.
