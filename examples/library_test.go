@@ -26,7 +26,7 @@ func deploy(ctx context.Context, inv *inventory.Inventory, site recipes.Recipe) 
 	c := runner.New(inv, runner.Options{Reporter: report.Log(slog.Default())})
 	result, err := c.Apply(ctx, recipes.Bind("site", site))
 	for name, host := range result.Hosts {
-		fmt.Println(name, host.Changed, host.Err)
+		fmt.Println(name, host.Changed, host.Err, host.Rollback)
 	}
 	return err
 }

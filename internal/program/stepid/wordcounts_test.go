@@ -12,7 +12,8 @@ func TestWordsShowAChangeBesideARandomValue(t *testing.T) {
 		t.Run(now, func(t *testing.T) {
 			t.Parallel()
 			source := rand.NewChaCha8([32]byte{})
-			clock := NewClock(time.Now(), time.Now().Add(time.Minute))
+			noon := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC) // a key has the digits of some other minutes
+			clock := NewClock(noon, noon.Add(time.Minute))
 			build := func(text string) Words {
 				key := make([]byte, 2048)
 				_, _ = source.Read(key) // it never fails
