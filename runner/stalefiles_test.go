@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/hrun-dev/hrun/inventory"
@@ -252,6 +253,23 @@ func TestLocalFilesThatAddAStageWithOnlyAfter(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestStageWithOnlyAfterFailsIfTheOrderIsUnknown(t *testing.T) {
+	t.Parallel()
+	var building sync.Mutex // so no build can be paused
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		building.Lock()
+		defer building.Unlock()
+		a.locally(p, "build", a.compile(""))
+		for range recipes.Must(filepath.Glob(a.dir + "/dist/*")) {
+			p.AddError(a.onWeb(p, func(h *recipes.Host) {
+				h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error { h.Do(a.content()); return nil })
+			}))
+		}
+		return nil
+	})
+	_ = a.expectError("may be missing from the run")
 }
 
 // versionReport collects results in a map that each build replaces, and then ships the files that it has made.

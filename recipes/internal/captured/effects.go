@@ -82,7 +82,8 @@ func (f *File) Functions() map[int]Function {
 	found := map[int]Function{}
 	for line, b := range f.bodies() {
 		fn, given := b.function(build, run, f.resets(b.build, build)), b.call.Args[1]
-		fn.KeepsNothing = !fn.UsesUp && f.calleeOnlyAddsWork(given, b.declaration, map[*ast.BlockStmt]bool{})
+		sets := len(b.targets)+len(b.locals) > 0 // this includes the helpers that make its tasks
+		fn.KeepsNothing = !sets && !fn.UsesUp && f.calleeOnlyAddsWork(given, b.declaration, map[*ast.BlockStmt]bool{})
 		fn.KeepsRandom = fn.Collects && b.keepsDrawnValue(f.functionOf(given, b.declaration))
 		found[line] = fn
 	}

@@ -74,6 +74,7 @@ func TestKeepsRandom(t *testing.T) {
 func TestKeepsNothing(t *testing.T) {
 	const helpers = `
 func (s *S) mark(h *Host, r Result) error { row := s.rows[h.Name]; row.Up = true }
+func (s *S) counted(r Result) Task { s.seen[r.Stdout] = true; return task }
 func install(h *Host, v V) { if len(v.Name) > 0 { h.Do(v.Task()); install(h, v.Next) } }
 func restore(h *Host) error { h.Do(task) }`
 	for body, want := range map[string]bool{
@@ -88,6 +89,8 @@ func restore(h *Host) error { h.Do(task) }`
 		`h.Do(task); return s.store.Save(h.Name, r)`:                   false,
 		`row := s.rows[h.Name]; row.Status = r.Stdout`:                 false,
 		`row := s.rows[h.Name]; return row.Take(r.Stdout)`:             false,
+		`h.Do(s.counted(r))`:                                           false,
+		`out := s.out; return json.Unmarshal([]byte(r.Stdout), &out)`:  false,
 		`return s.mark(h, r)`:                                          false,
 		`return json.Unmarshal([]byte(r.Stdout), s.out)`:               false,
 		`h.After(next, func(h *Host, r Result) error { up = true })`:   false,

@@ -34,7 +34,7 @@ func (f *File) onlyAddsWork(fn *ast.FuncLit, declaration ast.Node, seen map[*ast
 		}
 		call, isCall := n.(*ast.CallExpr)
 		switch {
-		case !isCall, n.Pos() < tasksEnd, onlyComputes(call), decodesInto(call, isOwn):
+		case !isCall, n.Pos() < tasksEnd, onlyComputes(call), decodesIntoOwn(call, fn):
 		case addsTasks(call, hosts):
 			tasksEnd = call.End()
 		case slices.Contains(hosts, receiverOfChain(call)):
@@ -91,17 +91,17 @@ func onlyComputes(call *ast.CallExpr) bool {
 	return isErrorText || filetrace.IsRead(call) || slices.Contains([]string{"Contains", "FindStringSubmatch", "Join", "MatchString", "Must"}, name)
 }
 
-// decodesInto reports whether a call is like json.Unmarshal(data, &v), for a variable that passes a test.
-func decodesInto(call *ast.CallExpr, test func(ast.Expr) bool) bool {
+// decodesIntoOwn reports whether a call is like json.Unmarshal(data, &v), for a new value of a function.
+func decodesIntoOwn(call *ast.CallExpr, fn *ast.FuncLit) bool {
 	if nameOf(call.Fun) != "Unmarshal" || len(call.Args) != 2 {
 		return false
 	}
-	target := withoutAddress(call.Args[1])
-	return target != call.Args[1] && test(target)
+	root := rootOf(withoutAddress(call.Args[1]))
+	return declaredIn(fn)[root] && isNew(valuesOf(root, fn))
 }
 
-// keepsDrawnValue reports whether a function gets a value from nowhere, as from rand.Text, and stores that outside
-// itself. It leaves out files and the clock.
+// keepsDrawnValue reports whether a function stores a value outside itself that may be random, since it does
+// not depend on the function's own variables. Files and the clock do not count.
 func (b *body) keepsDrawnValue(fn *ast.FuncLit) bool {
 	own := slices.Collect(maps.Keys(declaredIn(fn)))
 	var drawn []string // its own variables with such a value

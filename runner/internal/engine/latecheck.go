@@ -138,7 +138,7 @@ func (l *lateCheck) confirm(ctx context.Context, stale stepid.Values) stepid.Val
 	}
 	added, gone := l.differ(first, l.suspect)
 	onlyOnce := stale.OutsideLinesOf(l.values(l.workOf(first, l.suspect, sameResults)))
-	if !l.late.reads { // a line that only a young build has may follow the clock
+	if !l.late.reads { // a line that only the first call adds may then depend on the clock
 		onlyOnce = onlyOnce.FromLinesOf(l.values(l.old))
 	}
 	return stale.Within(added.With(gone)).With(onlyOnce)
