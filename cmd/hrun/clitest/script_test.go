@@ -40,6 +40,7 @@ func TestMain(m *testing.M) {
 		"hrun-stored":   storedProgram,
 		"hrun-built":    func() { os.Exit(cli.Main(cli.Of("built", "build, then start", built{}))) },
 		"hrun-desk":     deskProgram,
+		"hrun-stopped":  stoppedProgram,
 		"mac":           mac,
 		"site":          func() { os.Exit(cli.Main(cli.Of("tagged", "tasks with tags", tagged{}))) },
 		"hrun-leak": func() {

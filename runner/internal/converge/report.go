@@ -155,7 +155,8 @@ func (p *plan) addCertainty(e *report.Event) {
 	}
 	p.tellArguments(*e)
 	e.Provisional = p.contingent || *p.provisionalCause != ""
-	e.UsesResults = it.held == nil && it.marker() == nil && (it.dynamic || it.step.Branch != nil)
+	mayAddWork := it.step.Branch != nil && !it.step.Branch.Source.Idle
+	e.UsesResults = it.held == nil && it.marker() == nil && (it.dynamic || mayAddWork)
 	resultIsUsed := it.step.Name != "" || len(it.step.Notify) > 0
 	if it.held == nil && resultIsUsed && !it.unknown {
 		it.owner.forecasts.relyOn(*p.provisionalCause)

@@ -26,6 +26,7 @@ type progress struct {
 type hostProgress struct {
 	ahead           []plan.Task // in the plan, after the last task that has run
 	stoppedAt       []plan.Task // in the plan, and failed
+	skipped         []plan.Task // in the plan; they also stay in ahead, until a later task runs
 	changed, failed []string    // titles
 }
 
@@ -58,6 +59,9 @@ func (p *progress) before(out report.Reporter) report.Reporter {
 			p.beyond = p.beyond || !p.stages[e.Stage]
 			p.host(e.Host).note(e, report.Event{Task: p.policy.Title(e.Task, e.Playbook)}.Title())
 		}
+		if e.Kind == report.Task && e.Result == report.Skipped {
+			p.host(e.Host).noteSkipped(e)
+		}
 		changed = changed || e.Result == report.Changed
 		if changed && e.Err != nil && e.Hint == "" && e.Result != report.Rescued {
 			e.Hint = "fix the cause, then plan again or apply without the plan"
@@ -66,11 +70,32 @@ func (p *progress) before(out report.Reporter) report.Reporter {
 	})
 }
 
-func (h *hostProgress) note(e report.Event, title string) {
+// index returns the position of an event's task among those ahead, or -1.
+func (h *hostProgress) index(e report.Event) int {
 	id, _, _ := strings.Cut(e.ID, "[#") // a task may have several steps
-	i := slices.IndexFunc(h.ahead, func(t plan.Task) bool {
+	return slices.IndexFunc(h.ahead, func(t plan.Task) bool {
 		return t.Stage == e.Stage && t.Task == e.Task && (t.ID == "" || t.ID == id || t.ID == e.ID)
 	})
+}
+
+func (h *hostProgress) noteSkipped(e report.Event) {
+	if i := h.index(e); i >= 0 {
+		h.skipped = append(h.skipped, h.ahead[i])
+	}
+}
+
+// withSkipped returns the progress of a host that has stopped without a failed task. It may have run the
+// rollback or the "always" of a block since, which does not settle the tasks before those.
+func (h hostProgress) withSkipped() *hostProgress {
+	passed := slices.DeleteFunc(slices.Clone(h.skipped), func(t plan.Task) bool {
+		return h.index(report.Event{Stage: t.Stage, Task: t.Task, ID: t.ID}) >= 0
+	})
+	h.ahead = slices.Concat(passed, h.ahead)
+	return &h
+}
+
+func (h *hostProgress) note(e report.Event, title string) {
+	i := h.index(e)
 	if i >= 0 && e.Result == report.Failed {
 		h.stoppedAt = append(h.stoppedAt, h.ahead[i])
 	}
@@ -104,6 +129,11 @@ func (p *progress) stopped(result runner.Result, interrupted bool) map[string]*h
 	hosts := maps.Clone(p.hosts)
 	runStopped := interrupted || len(result.Failed()) == 0
 	maps.DeleteFunc(hosts, func(name string, _ *hostProgress) bool { return !runStopped && result.Hosts[name].Err == nil })
+	for name, h := range hosts {
+		if h.failed == nil && result.Hosts[name].Err != nil {
+			hosts[name] = h.withSkipped()
+		}
+	}
 	return hosts
 }
 
@@ -146,6 +176,9 @@ func (p *progress) describe(result runner.Result, interrupted bool) string {
 		state := ""
 		if h := stopped[name]; h != nil {
 			state = h.describe(p.beyond)
+		}
+		if result.Hosts[name].Err != nil {
+			state = cmp.Or(state, "    stopped early, with no planned change left\n")
 		}
 		state = cmp.Or(state, "    finished\n")
 		if hosts[state] == nil {
