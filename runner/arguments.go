@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -104,4 +105,18 @@ func (a *arguments) changes(planned, found []plan.Task, key seal.Key, moved *pla
 	}
 	slices.Sort(lines)
 	return slices.Compact(lines), hidden
+}
+
+// withoutRetitled removes the lines about the arguments of tasks that are listed as new or gone anyway. A
+// secret file that has only moved, as with each release, would otherwise pass for the cause.
+func withoutRetitled(lines []string, differences []plan.Difference) (left []string) {
+	for _, line := range lines {
+		listed := slices.ContainsFunc(differences, func(d plan.Difference) bool {
+			return (d.Then == nil || d.Now == nil) && strings.HasPrefix(line, argumentsOf+cmp.Or(d.Then, d.Now).Task+" ")
+		})
+		if !listed {
+			left = append(left, line)
+		}
+	}
+	return left
 }

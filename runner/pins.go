@@ -103,6 +103,9 @@ func (j *Job) comparePinned(ctx context.Context, made plan.Plan, s checked, sour
 		elsewhere := targetDifferences(made.Tasks, j.delegates.addedTo(found), j.book.Applied().Moved)
 		stale.Differences = append(stale.Differences, elsewhere...)
 	}
+	if !slices.ContainsFunc(made.Tasks, func(t plan.Task) bool { return t.Varies }) { // there, the lines rule out consent
+		stale.Inputs = withoutRetitled(stale.Inputs, stale.Differences)
+	}
 	s.saved = made.Tasks
 	if stale.Differences != nil || stale.Inputs != nil {
 		var err error

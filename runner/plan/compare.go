@@ -50,6 +50,9 @@ func (e *StaleError) Error() string {
 	for _, change := range e.Inputs {
 		b.WriteString("\n  " + printable.Text(change))
 	}
+	for _, edit := range movedEdits(e.Differences) {
+		b.WriteString("\n  " + edit)
+	}
 	for _, d := range e.Differences {
 		of := d.Then
 		if of == nil {
