@@ -3,6 +3,8 @@ package report
 import (
 	"context"
 	"log/slog"
+	"maps"
+	"slices"
 )
 
 // LogValue returns the fields of the event that are set, under their names in
@@ -44,9 +46,13 @@ func (e Event) LogValue() slog.Value {
 
 // Log returns a reporter that logs every event: failures at level Error, warnings and
 // rescued failures at Warn, progress and tasks that are ok or do not apply at Debug, and the rest at Info.
-// It is safe for concurrent use.
+// Before the summary, each host with a [Rollback] gets a record with another message than "hrun", at
+// Warn, or at Error if the rollback has failed. It is safe for concurrent use.
 func Log(l *slog.Logger) Reporter {
 	return Func(func(e Event) {
+		if e.Summary != nil {
+			logRollbacks(l, e.Summary.Hosts)
+		}
 		level := slog.LevelInfo
 		switch {
 		case e.Result == Failed, e.Kind == Host:
@@ -58,4 +64,15 @@ func Log(l *slog.Logger) Reporter {
 		}
 		l.LogAttrs(context.Background(), level, "hrun", slog.Any("", e))
 	})
+}
+
+func logRollbacks(l *slog.Logger, hosts map[string]Counts) {
+	for _, host := range slices.Sorted(maps.Keys(hosts)) {
+		switch outcome := hosts[host].Rollback; outcome {
+		case RollbackDone, RollbackHealthy:
+			l.Warn("hrun: rolled back", "host", host, "rollback", string(outcome))
+		case RollbackFailed:
+			l.Error("hrun: the rollback failed", "host", host, "rollback", string(outcome))
+		}
+	}
 }
