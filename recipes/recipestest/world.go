@@ -279,7 +279,7 @@ func (w *World) Ranks(host, word string) {
 }
 
 // Pending returns the names of the host's pending handlers, in declared order. It leaves out tasks
-// with IfChanged; the next [World.Apply] shows those.
+// with IfChanged; [World.Check] shows those, and the next [World.Apply] runs them.
 func (w *World) Pending(host string) []string {
 	var pending []string
 	seen := map[string]bool{}

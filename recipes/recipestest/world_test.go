@@ -7,6 +7,7 @@ import (
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/recipestest"
+	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/reboot"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -150,6 +151,29 @@ func TestRepeatedStateIsListedOnce(t *testing.T) {
 	for _, got := range []string{world.Check(), world.Apply()} {
 		if strings.Count(got, "file /conf") != 1 {
 			t.Error(got)
+		}
+	}
+}
+
+func TestTaskWithIfChangedStaysDueAfterAFailure(t *testing.T) {
+	for _, failing := range []string{"directory /data", "command migrate"} {
+		world := recipestest.Simulate(t, alone(t, func(h *recipes.Host) {
+			conf := h.Task(file.Content{Path: "/conf"}).Notify(h.Handler("restart", systemd.Restart("app")))
+			h.Do(file.Directory{Path: "/data"})
+			h.Task(command.Run{Name: "migrate", Script: "migrate"}).IfChanged(conf)
+		}))
+		world.Fail("a", failing)
+		world.Apply()
+		if got := world.Pending("a"); !slices.Equal(got, []string{"restart"}) {
+			t.Errorf("after %s, the pending handlers are %q", failing, got)
+		}
+		for _, got := range []string{world.Check(), world.Apply()} {
+			if !strings.Contains(got, "command migrate") || strings.Contains(got, "/conf") {
+				t.Errorf("after %s:\n%s", failing, got)
+			}
+		}
+		if left := world.Check(); left != "" {
+			t.Errorf("after %s, the next run left:\n%s", failing, left)
 		}
 	}
 }
