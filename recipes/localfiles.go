@@ -159,6 +159,9 @@ func (p *Play) noteStage(s *Stage) {
 	for _, caller := range program.UserStack() {
 		outline.Callers[caller] = true
 	}
+	if added := program.BuildOf(p.Context()).StageAdded; added != nil {
+		added(p.Context(), len(p.Stages))
+	}
 }
 
 // pauseDuringStage follows each stage. All variants of a recipe get that far before the build pauses.

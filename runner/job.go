@@ -20,6 +20,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/engine"
+	"github.com/hrun-dev/hrun/runner/internal/engine/firstreads"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -44,6 +45,8 @@ type Job struct {
 	answers  program.Answers   // to their prompts
 	values   sync.Map          // see [program.PerJob]
 	book     planinput.Book    // of what they read, for a plan
+
+	firstReads *firstreads.Finder // nil for a preview
 
 	delegates delegates // of its last check
 	arguments arguments
@@ -84,8 +87,14 @@ func (c *Client) job(ctx context.Context, preview bool, rs []recipes.Recipe) (*J
 	j := &Job{request: q, recipes: rs, preview: preview, cleanups: &program.Cleanups{}, oldCAs: q.secrets.UnencryptedCAs(q.inv)}
 	defer j.warnOfNewCAs()
 	defer j.cleanups.Run()
-	if _, err := j.build(ctx, nil); err != nil {
-		return nil, q.abort(err)
+	if !preview {
+		j.firstReads = &firstreads.Finder{}
+	}
+	for again := true; again; {
+		again = j.firstReads.Observe(func() { _, err = j.build(ctx, nil) })
+		if err != nil {
+			return nil, q.abort(err)
+		}
 	}
 	if err := j.play.CheckFilter(); err != nil && len(j.play.Needs()) == 0 {
 		return nil, q.abort(err)
@@ -301,6 +310,7 @@ func (j *Job) run(ctx context.Context, pass jobPass, out report.Reporter) (Resul
 		out.Report(e)
 	}))
 	engine.Leftovers = j.leftovers(ctx, engine.HostRecord)
+	engine.FirstReads = j.firstReads
 	engine.Moved = j.book.Applied().Moved
 	j.delegates.byChange.Clear()
 	engine.Delegated = j.delegates.add
@@ -338,6 +348,7 @@ func (j *Job) build(ctx context.Context, known recipes.Facts) (play *recipes.Pla
 		b.LocalChanges = known[program.PastHost][program.LocalChangesFact]
 		b.AuditsParameters = b.AuditsParameters || !j.request.options.CommandLine
 		b.Order = j.order
+		b.StageAdded = j.firstReads.StageAdded
 	})
 	play, err = j.request.options.Filter.Build(building, known, j.request.inventory(ctx), j.request.playSecrets(ctx), j.recipes...)
 	if err == nil {

@@ -49,6 +49,9 @@ type Build struct {
 	// Adding, if not nil, is called before a host gets more work.
 	Adding func(Caller)
 
+	// StageAdded, if not nil, gets the context of the play and the number of its stages so far.
+	StageAdded func(play context.Context, stages int)
+
 	// Assumptions, if not nil, lets a listing make up the facts that it lacks.
 	Assumptions *Assumptions
 }

@@ -5,7 +5,8 @@ import (
 	"strings"
 )
 
-const module = "github.com/hrun-dev/hrun/"
+// Module begins the name of each of hrun's functions.
+const Module = "github.com/hrun-dev/hrun/"
 
 // RecipeFrames shortens the stack of a panic, which has two lines for each frame, to the place of the
 // panic and the user's own code that package recipes has called. It returns "" if there is no such code.
@@ -20,7 +21,7 @@ func RecipeFrames(stack string) string {
 			found = found || !isStandard(function)
 		case kept == "":
 			kept = frame
-		case found && strings.HasPrefix(function, module+"recipes."):
+		case found && strings.HasPrefix(function, Module+"recipes."):
 			own = kept
 		}
 	}
@@ -29,7 +30,7 @@ func RecipeFrames(stack string) string {
 
 // IsOwn reports whether a frame is from hrun, but not from an example or a test.
 func IsOwn(function string) bool {
-	name, inModule := strings.CutPrefix(function, module)
+	name, inModule := strings.CutPrefix(function, Module)
 	return inModule && !strings.HasPrefix(name, "examples/") && !strings.Contains(name, "_test.")
 }
 

@@ -30,7 +30,8 @@ type Outline struct {
 
 	ListsFiles func() bool // reports whether the source of its steps seems to read a directory, or a file that may list others
 
-	HasSource func() bool // reports whether that of all its steps was found
+	HasUserCode func() bool // reports whether it has a stage or a step from outside hrun
+	HasSource   func() bool // reports whether the source of all those was found
 
 	ListsDirectories func() bool // is like ListsFiles, but only for a directory
 
@@ -70,6 +71,7 @@ func OutlineOf(ctx context.Context) *Outline {
 			ListedAfter:      func(_, _ string) bool { return false },
 			Steps:            func(int) []stepid.Step { return nil },
 			Hides:            func() bool { return false },
+			HasUserCode:      func() bool { return false },
 			HasSource:        func() bool { return false },
 			ListsFiles:       func() bool { return false },
 			ListsDirectories: func() bool { return false },

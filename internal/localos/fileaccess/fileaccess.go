@@ -1,7 +1,7 @@
 // Package fileaccess tells how some code has used the file system, without its source.
 //
 // Go's execution trace has the stack of each system call, though no paths. The format of a trace changes between
-// releases of Go, so this package only searches it for the names of functions.
+// releases of Go. So [Observer.Observe], which must always work, only searches it for the names of functions.
 package fileaccess
 
 import (

@@ -162,7 +162,13 @@ func numbersIn(text string) map[string]int {
 	return counts
 }
 
-// outdating returns the files that have lost some of the texts within a number of stages.
+// Outdating returns the files that have lost some of the texts within a number of stages, as of the last Refresh.
+func (w *Watch) Outdating(texts []string, stages int) []string {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.outdating(texts, stages)
+}
+
 func (w *Watch) outdating(texts []string, stages int) (names []string) {
 	quoted := func(mark string) bool { return Quotes(texts, mark) }
 	for name, f := range w.files {

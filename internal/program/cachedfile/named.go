@@ -10,8 +10,9 @@ import (
 )
 
 const (
-	maxScript = 64 << 10 // bytes
-	maxDirs   = 8
+	maxScript  = 64 << 10 // bytes
+	maxCommand = 4 << 10  // likewise
+	maxDirs    = 8
 )
 
 // Named returns the regular files that the words of some commands name, or those of their script files. A name may
@@ -26,6 +27,17 @@ func Named(dir string, commands ...string) []string {
 		}
 	}
 	return n.files
+}
+
+// NamedDirs returns the directories that the words of some commands name, and those of the files. It reads no file.
+func NamedDirs(dir string, commands ...string) []string {
+	n := naming{dirs: []string{dir}}
+	text := strings.Join(commands, " ")
+	n.add(text[:min(len(text), maxCommand)])
+	for _, path := range n.files {
+		n.addDir(filepath.Dir(path))
+	}
+	return n.dirs[1:]
 }
 
 type naming struct{ dirs, files []string }

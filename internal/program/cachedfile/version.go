@@ -55,6 +55,28 @@ func read(path string) version {
 	return v
 }
 
+// Original is a file of any size, as a cache has read it.
+type Original struct {
+	path  string
+	stamp filestamp.Stamp
+	sum   string
+}
+
+// OriginalOf reads a file.
+func OriginalOf(path string) Original {
+	v := read(path)
+	return Original{path, v.stamp, v.sum}
+}
+
+// Outdated reports whether the file has other content now. A cleanup does not outdate what was read.
+func (o Original) Outdated() bool {
+	if o.stamp.Current() {
+		return false
+	}
+	now := read(o.path)
+	return !now.missing && now.sum != o.sum
+}
+
 // marks returns texts that can come from this version, but not from another: its digest, its content and its words.
 func (v version) marks(other version) (all []string) {
 	if v.sum == "" {

@@ -55,6 +55,7 @@ type builder struct {
 	early           earlyReads
 	standing        standing
 	caches          caches
+	observed        observedCaches
 	readFiles       readFiles
 	made            madeFiles
 	sideBuilt       bool // the running build is not the latest
@@ -77,12 +78,15 @@ func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *build
 	b.writeBacks.found = map[string]localWrite{}
 	b.restores = newRestores()
 	b.readFiles = readFiles{}
+	b.observed.files = map[string]*heldFile{}
 	b.made = newMadeFiles()
 	return b
 }
 
 func (b *builder) build(known recipes.Facts) (play *recipes.Play, err error) {
-	b.guarded(func() { play, err = b.countReads(known) })
+	b.guarded(func() {
+		b.lookForCaches(func() { play, err = b.countReads(known) })
+	})
 	if err == nil {
 		program.OutlineOf(play.Context()).Access = b.access.unseen
 	}
@@ -99,6 +103,7 @@ func (b *builder) guarded(build func()) {
 // next returns the stages that can run with the facts that are available, and those
 // that need facts of hosts that have yet to be created, or results of earlier stages.
 func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err error) {
+	b.observed.due = true
 	play, err := b.play(ctx)
 	if err == nil && len(b.paused.awaiting) > 0 && !awaitsFile(play) {
 		b.checkAwaited(ctx)
@@ -292,6 +297,10 @@ func (b *builder) learnResults() {
 func (b *builder) play(ctx context.Context) (*recipes.Play, error) {
 	for round := 0; ; round++ {
 		play, err := b.continuation(ctx)
+		if err == nil && b.observed.due {
+			b.collected.Keep()
+			play, err = b.continuation(ctx)
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -312,6 +321,7 @@ func (b *builder) play(ctx context.Context) (*recipes.Play, error) {
 		}
 		b.prepareHosts(ctx, play, needs)
 		b.run.gather(ctx, b.obtainable(play), b.facts, false, nil)
+		b.observed.due = true
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		}

@@ -27,7 +27,7 @@ func (b *builder) watchCaches(at int) {
 	}
 	outline, watch := program.OutlineOf(b.last.Context()), &b.caches.watch
 	all := outline.Caches()
-	if len(all) == 0 {
+	if len(all)+len(b.observedCaches()) == 0 {
 		return
 	}
 	for _, local := range outline.LocalTasks(at) {
@@ -45,26 +45,27 @@ func (b *builder) watchCaches(at int) {
 
 func cacheKey(s stepid.Step) string { return s.Line + s.Timeless().Sum() }
 
-// checkCaches follows a stage.
-func (c *comparison) checkCaches() {
+// checkCaches follows a stage. If there is any cache, it returns the steps that have run after a write.
+func (c *comparison) checkCaches() (users []stepid.Step) {
 	writes := c.inputWrites()
 	if !c.caches.written && len(writes) == 0 {
-		return
+		return nil
 	}
 	all := program.OutlineOf(c.last.Context()).Caches()
-	if len(all) > 0 {
+	if len(all)+len(c.observedCaches()) > 0 {
 		c.caches.watch.Refresh(all, c.at+1)
 		steps := c.stepsRun()
 		if !c.caches.written {
 			steps = c.after(writes, steps)
 		}
-		c.checkCachedSteps(all, c.used(steps))
+		users = slices.DeleteFunc(c.used(steps), func(s stepid.Step) bool { return !c.run.fleet.Selected(s.Host) })
+		c.checkCachedSteps(all, users)
 	}
 	c.caches.written = true
+	return users
 }
 
 func (c *comparison) checkCachedSteps(all []cachedfile.Cache, steps []stepid.Step) {
-	steps = slices.DeleteFunc(steps, func(s stepid.Step) bool { return !c.run.fleet.Selected(s.Host) })
 	for _, cache := range all {
 		for _, s := range steps {
 			if !cache.Reaches(s.Line) {

@@ -35,8 +35,9 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	if c.uncompared != nil {
 		c.noteUncompared(c.stepsRun())
 	}
-	c.checkCaches()
+	cacheUsers := c.checkCaches()
 	c.collected.EndStage()
+	c.checkObservedCaches(cacheUsers)
 	if len(c.changes) == 0 && c.late.changed == nil && !c.hasReplacedPair() {
 		c.finishOfStage()
 		calls := c.lateCalls()

@@ -55,6 +55,7 @@ func (b *builder) beforeStage(s *recipes.Stage) {
 	b.running = s
 	b.restores.since = time.Now()
 	b.watchCaches(at)
+	b.watchObservedCaches()
 	if !b.pauses(b.last) {
 		return
 	}

@@ -1,0 +1,82 @@
+package openwatch
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"testing"
+
+	"github.com/hrun-dev/hrun/internal/localos/paths"
+)
+
+func tree(t *testing.T) (dir string) {
+	dir = paths.Real(t.TempDir())
+	for _, name := range []string{"in", "in/dist", "in/.git", "out"} {
+		must(t, os.Mkdir(dir+"/"+name, 0o700))
+		must(t, os.WriteFile(dir+"/"+name+"/a file", nil, 0o600))
+	}
+	return dir
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func read(t *testing.T, path string) {
+	t.Helper()
+	_, err := os.ReadFile(path)
+	must(t, err)
+}
+
+func TestCountsOpensBelowItsDirectories(t *testing.T) {
+	dir := tree(t)
+	var w Watch
+	w.Add(dir+"/missing", dir+"/in")
+	w.Add(dir + "/in/dist")
+	for _, name := range []string{"in", "in/dist", "in/dist", "in/.git", "out"} {
+		read(t, dir+"/"+name+"/a file")
+	}
+	want := map[string]int{dir + "/in/a file": 1, dir + "/in/dist/a file": 2}
+	if got := w.Stop(); !maps.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestAliases(t *testing.T) {
+	dir := tree(t)
+	for link, target := range map[string]string{"link": "in", "in/current": "dist", "in/latest": "dist/a file", "in/prefix": "dis"} {
+		must(t, os.Symlink(target, dir+"/"+link))
+	}
+	must(t, os.Mkdir(dir+"/in/dis", 0o700))
+	var w Watch
+	w.Add(dir + "/link")
+	w.Stop()
+	want := []string{dir + "/in/current/a file", dir + "/in/latest", dir + "/link/dist/a file"}
+	if got := w.Aliases(dir + "/in/dist/a file"); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestWatchesTheNearestDirectories(t *testing.T) {
+	dir := tree(t)
+	for i := range maxDirs {
+		must(t, os.Mkdir(fmt.Sprint(dir, "/x", i), 0o700))
+	}
+	var w Watch
+	w.Add(dir)
+	read(t, dir+"/in/a file")
+	read(t, dir+"/in/dist/a file")
+	if got := w.Stop(); !maps.Equal(got, map[string]int{dir + "/in/a file": 1}) {
+		t.Errorf("got %v", got)
+	}
+}
+
+func TestZeroWatchFindsNothing(t *testing.T) {
+	if got := new(Watch).Stop(); got != nil {
+		t.Errorf("got %v", got)
+	}
+}

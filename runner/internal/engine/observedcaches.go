@@ -1,0 +1,106 @@
+package engine
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/cachedfile"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
+)
+
+// observedCaches follows the caches that the source does not show; see package firstreads. Any step may use them.
+//
+// Invariant: the run fails at its end if a step follows the change of such a file, and the recipe reads the
+// file after it has added that stage. If the file is unknown, the run at least warns.
+type observedCaches struct {
+	due   bool                 // the next build may be the first to reach a cache
+	files map[string]*heldFile // by path
+}
+
+type heldFile struct {
+	cachedfile.Original
+	changedAt int // the number of stages that had run by then, or 0
+}
+
+// lookForCaches runs a build.
+func (b *builder) lookForCaches(build func()) {
+	if !b.observed.due {
+		build()
+		return
+	}
+	b.observed.due = b.run.engine.FirstReads.Observe(build)
+}
+
+func (b *builder) observedCaches() []cachedfile.Cache {
+	return b.run.engine.FirstReads.Caches(program.OutlineOf(b.last.Context()).Caches)
+}
+
+// watchObservedCaches precedes a stage.
+func (b *builder) watchObservedCaches() {
+	if !b.changesLocalFiles(b.last) {
+		return
+	}
+	for _, cache := range b.observedCaches() {
+		for _, path := range cache.Paths {
+			if b.observed.files[path] == nil {
+				b.observed.files[path] = &heldFile{Original: cachedfile.OriginalOf(path)}
+			}
+		}
+	}
+}
+
+// checkObservedCaches follows a stage, before any other build. It takes the steps that have run after a write.
+func (c *comparison) checkObservedCaches(users []stepid.Step) {
+	if !c.caches.written {
+		return
+	}
+	finder, changed := c.run.engine.FirstReads, false
+	for _, f := range c.observed.files {
+		if f.changedAt == 0 && f.Outdated() {
+			f.changedAt = c.at + 1
+			changed = true
+		}
+	}
+	if changed { // a cache may notice that
+		finder.Recheck(c.buildWhole)
+	}
+	if finder.Err() != nil && !program.OutlineOf(c.last.Context()).HasSource() {
+		c.run.events.Warn(warning.LocalFile.Labelf("hrun cannot tell whether the recipe keeps a local file from its first Build: %v", finder.Err()))
+	}
+	if len(users) == 0 {
+		return
+	}
+	users = slices.DeleteFunc(users, func(s stepid.Step) bool { return s.Rescues })
+	for _, cache := range c.observedCaches() {
+		stale, inDoubt := c.staleFiles(cache, users)
+		if len(stale) > 0 && len(users) > 0 {
+			c.errAtEnd = cmp.Or(c.errAtEnd, fmt.Errorf("the content of %s is out of date: %s", slices.Min(stale), cache.Problem()))
+		} else if inDoubt {
+			c.run.events.Warn(warning.LocalFile.Labelf("a local file may be out of date: %s", cache.Problem()))
+		}
+	}
+}
+
+// staleFiles returns those that a stage before the read has changed. It also reports whether any may have changed.
+func (c *comparison) staleFiles(cache cachedfile.Cache, users []stepid.Step) (stale []string, inDoubt bool) {
+	for _, path := range cache.Paths {
+		f := c.observed.files[path]
+		if f == nil || f.changedAt == 0 {
+			continue
+		}
+		inDoubt = true
+		if f.changedAt <= cache.StagesBefore {
+			stale = append(stale, path)
+		}
+	}
+	if cache.Complete {
+		return stale, inDoubt
+	}
+	for _, s := range users {
+		stale = append(stale, c.caches.watch.Outdating(s.Texts, cache.StagesBefore)...)
+	}
+	return stale, true
+}
