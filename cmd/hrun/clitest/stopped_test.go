@@ -25,7 +25,12 @@ func migrate(h *recipes.Host) command.Run {
 
 type collector struct {
 	Announce bool // a second function adds work
+	Indirect bool // likewise, but not through its parameter
 }
+
+type announcer struct{ host *recipes.Host }
+
+func (a announcer) announce() { a.host.Do(command.Run{Name: "announce", Script: "true"}) }
 
 func (c collector) Build(p *recipes.Play) error {
 	printed := map[string]string{}
@@ -35,6 +40,13 @@ func (c collector) Build(p *recipes.Play) error {
 			printed[h.Name] = r.Stdout
 			return nil
 		})
+		if c.Indirect {
+			a := announcer{h}
+			h.After(step, func(*recipes.Host, recipes.Result) error {
+				a.announce()
+				return nil
+			})
+		}
 		if c.Announce {
 			h.After(step, func(h *recipes.Host, r recipes.Result) error {
 				h.Do(command.Run{Name: "announce", Script: sh.Cmd("echo", r.Stdout)})

@@ -155,8 +155,7 @@ func (p *plan) addCertainty(e *report.Event) {
 	}
 	p.tellArguments(*e)
 	e.Provisional = p.contingent || *p.provisionalCause != ""
-	mayAddWork := it.step.Branch != nil && !it.step.Branch.Source.Idle
-	e.UsesResults = it.held == nil && it.marker() == nil && (it.dynamic || mayAddWork)
+	e.UsesResults = it.held == nil && it.marker() == nil && (it.dynamic || it.step.Branch != nil)
 	resultIsUsed := it.step.Name != "" || len(it.step.Notify) > 0
 	if it.held == nil && resultIsUsed && !it.unknown {
 		it.owner.forecasts.relyOn(*p.provisionalCause)
