@@ -131,6 +131,7 @@ func (h *Host) add(added Work) {
 	if !h.accepts(t, added.caller) {
 		return
 	}
+	h.noteDelegation(added)
 	i := h.index.find(h.Work, t.String())
 	if i < 0 || !h.Work[i].shared() || h.Work[i].section != h.section {
 		h.append(added)

@@ -159,8 +159,19 @@ func (p *Play) noteStage(s *Stage) {
 	for _, caller := range program.UserStack() {
 		outline.Callers[caller] = true
 	}
-	if added := program.BuildOf(p.Context()).StageAdded; added != nil {
-		added(p.Context(), len(p.Stages))
+	if watcher := program.BuildOf(p.Context()).Watcher; watcher != nil {
+		watcher.StageAdded(p.Context(), len(p.Stages)-1)
+	}
+}
+
+// noteDelegation tells the build's watcher if some work is for the control node.
+func (h *Host) noteDelegation(w Work) {
+	task, on := w.target(h.Host)
+	if h.play == nil || on.Name == h.Name || on.Connection.Kind != inventory.Local {
+		return
+	}
+	if watcher := program.BuildOf(h.play.Context()).Watcher; watcher != nil {
+		watcher.DelegatedHere(len(h.play.Stages), task)
 	}
 }
 

@@ -117,6 +117,7 @@ func (s Step) On(other inventory.Host) Step {
 			return errors.New("the host to delegate to has no name")
 		}
 		s.options.on = &other
+		s.host.noteDelegation(*w)
 		return nil
 	})
 }

@@ -91,7 +91,7 @@ func (c *Client) job(ctx context.Context, preview bool, rs []recipes.Recipe) (*J
 		j.firstReads = &firstreads.Finder{}
 	}
 	for again := true; again; {
-		again = j.firstReads.Observe(func() { _, err = j.build(ctx, nil) })
+		again = j.firstReads.Observe(0, func() { _, err = j.build(ctx, nil) })
 		if err != nil {
 			return nil, q.abort(err)
 		}
@@ -348,7 +348,7 @@ func (j *Job) build(ctx context.Context, known recipes.Facts) (play *recipes.Pla
 		b.LocalChanges = known[program.PastHost][program.LocalChangesFact]
 		b.AuditsParameters = b.AuditsParameters || !j.request.options.CommandLine
 		b.Order = j.order
-		b.StageAdded = j.firstReads.StageAdded
+		b.Watcher = j.firstReads
 	})
 	play, err = j.request.options.Filter.Build(building, known, j.request.inventory(ctx), j.request.playSecrets(ctx), j.recipes...)
 	if err == nil {

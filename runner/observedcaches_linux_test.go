@@ -16,8 +16,11 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/hrun-dev/hrun/files"
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/facts"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -159,6 +162,20 @@ func TestCacheThatOnlyAFactLeadsToFails(t *testing.T) {
 	a.expectStale(a.client.Apply(withoutSource(t), a))
 }
 
+func TestCacheThatOnlyAResultLeadsToFails(t *testing.T) {
+	a := withCache(t, hiddenChange, readOnce("dist/app"))
+	rest := a.stages
+	a.stages = func(a *artifact, p *recipes.Play) error {
+		var step recipes.Step
+		p.AddError(a.onWeb(p, func(h *recipes.Host) { step = h.Task(command.Read{Name: "ask", Script: "true"}) }))
+		if _, known := p.Result(step); !known {
+			return nil
+		}
+		return rest(a, p)
+	}
+	a.expectStale(a.client.Apply(withoutSource(t), a))
+}
+
 func TestCacheThatACheckHasFilledFails(t *testing.T) {
 	a, ctx := withCache(t, hiddenChange, readOnce("dist/app")), withoutSource(t)
 	job, err := a.client.Prepare(ctx, a)
@@ -234,26 +251,133 @@ func TestOldTextOfACacheWhoseFileIsUnknownFails(t *testing.T) {
 	a.expectStale(a.client.Apply(withoutSource(t), a))
 }
 
-func TestReadsOfOtherCodeAreNoCache(t *testing.T) {
-	asked, done := make(chan *artifact), make(chan struct{})
+// otherReader returns a function that has dist/app read by a goroutine which the build has not started.
+func otherReader(a *artifact) func() {
+	asked, done := make(chan struct{}), make(chan struct{})
 	go func() {
-		(<-asked).read("dist/app")
+		<-asked
+		a.read("dist/app")
 		close(done)
 	}()
+	return func() {
+		close(asked)
+		<-done
+	}
+}
+
+func TestReadOfOtherCodeIsNoCache(t *testing.T) {
 	a := withCache(t, hiddenChange, func(a *artifact) func() string {
-		before := a.read("dist/app")
-		return sync.OnceValue(func() string {
-			asked <- a
-			<-done
+		before, disturb := a.read("dist/app"), sync.OnceFunc(otherReader(a))
+		return func() string {
+			disturb()
 			return before
-		})
+		}
 	})
 	a.expectSent(withoutSource(t), "old", "")
 }
 
-func TestAnotherTraceHidesACache(t *testing.T) {
+func TestReadOfOtherCodeBesideACacheOnlyWarns(t *testing.T) {
+	a := withCache(t, hiddenChange, func(a *artifact) func() string {
+		disturb := otherReader(a)
+		return sync.OnceValue(func() string {
+			disturb()
+			return a.read("settings")
+		})
+	})
+	a.expectSent(withoutSource(t), "steady", "may be out of date")
+}
+
+func TestCacheBesideAnotherTraceWarns(t *testing.T) {
 	if trace.Start(io.Discard) == nil { // otherwise the test has one already
 		defer trace.Stop()
 	}
-	withCache(t, hiddenChange, readOnce("settings")).expectSent(withoutSource(t), "steady", "another execution trace is running")
+	withCache(t, hiddenChange, readOnce("dist/app")).expectSent(t.Context(), "old", "dist/app may be out of date: Build seems to read")
+	withCache(t, hiddenChange, readOnce("settings")).expectSent(withoutSource(t), "steady", "")
+}
+
+func TestLogThatIsOpenedOnceIsNoCache(t *testing.T) {
+	a := withCache(t, "true", func(a *artifact) func() string {
+		log := sync.OnceValue(func() *os.File {
+			f := recipes.Must(os.OpenFile(a.dir+"/settings", os.O_WRONLY|os.O_APPEND, 0))
+			t.Cleanup(func() { _ = f.Close() })
+			return f
+		})
+		return func() string {
+			fmt.Fprintln(log(), "built")
+			return "constant"
+		}
+	})
+	a.expectSent(withoutSource(t), "constant", "")
+}
+
+func TestEachCachedFileHasItsOwnPlaceAmongTheStages(t *testing.T) {
+	for changed, fails := range map[string]bool{"dist/app": false, "settings": true} {
+		a := withCache(t, "", readOnce("settings"))
+		early, late := readOnce("dist/app")(a), readOnce("settings")(a)
+		a.stages = func(a *artifact, p *recipes.Play) error {
+			a.locally(p, "prepare", a.run("true"))
+			previous := early()
+			a.locally(p, "change", a.run(sh.Script("printf new >"+changed)))
+			late()
+			return a.onWeb(p, func(h *recipes.Host) { h.Do(file.Content{Path: a.dir + "/out/app", Body: digestOf(previous)}) })
+		}
+		if fails {
+			a.expectStale(a.client.Apply(withoutSource(t), a))
+		} else {
+			a.expectSent(withoutSource(t), "old", "dist/app may be out of date")
+		}
+	}
+}
+
+func TestCacheAfterADelegatedBuildWarns(t *testing.T) {
+	for name, delegate := range map[string]func(*recipes.Host, inventory.Host, tasks.Task){
+		"On":        func(h *recipes.Host, to inventory.Host, t tasks.Task) { h.Task(t).On(to) },
+		"Delegated": func(h *recipes.Host, to inventory.Host, t tasks.Task) { h.Do(recipes.Delegated{Host: to, Task: t}) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			a := withCache(t, "", readOnce("settings"))
+			value := readOnce("dist/app")(a)
+			a.stages = func(a *artifact, p *recipes.Play) error {
+				return a.onWeb(p, func(h *recipes.Host) {
+					delegate(h, recipes.ControlNode(p.Inventory), a.run(hiddenChange))
+					h.Do(file.Content{Path: a.dir + "/out/app", Body: digestOf(value())})
+				})
+			}
+			a.expectSent(withoutSource(t), "old", "dist/app may be out of date")
+		})
+	}
+}
+
+func TestReadsThatMoveAmongTheStagesAreNoCache(t *testing.T) {
+	a := withCache(t, "", readOnce("settings"))
+	builds := 0
+	a.stages = func(a *artifact, p *recipes.Play) error {
+		a.locally(p, "build", a.run(hiddenChange))
+		builds++
+		for i := range 2 {
+			p.AddError(a.onWeb(p, func(h *recipes.Host) { h.Do(file.Content{Path: a.dir + "/out/app", Body: digestOf("constant")}) }))
+			if i == builds%2 { // as in a loop over a map
+				a.read("settings")
+			}
+		}
+		return nil
+	}
+	a.expectSent(withoutSource(t), "constant", "")
+}
+
+func TestCacheThatIsFilledOnceAResultIsKnownSucceeds(t *testing.T) {
+	a := withCache(t, "", readOnce("settings"))
+	value := readOnce("dist/app")(a)
+	a.stages = func(a *artifact, p *recipes.Play) error {
+		var step recipes.Step
+		p.Stage("build", []inventory.Host{recipes.ControlNode(p.Inventory)}, recipes.RoleFunc(func(h *recipes.Host) error {
+			step = h.Task(a.run(hiddenChange))
+			return nil
+		}))
+		if _, known := p.Result(step); !known {
+			return nil
+		}
+		return a.onWeb(p, func(h *recipes.Host) { h.Do(file.Content{Path: a.dir + "/out/app", Body: digestOf(value())}) })
+	}
+	a.expectSent(withoutSource(t), "new", "")
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 // Build is all that building and running a play depend on, besides the inventory, the facts and
@@ -49,11 +50,16 @@ type Build struct {
 	// Adding, if not nil, is called before a host gets more work.
 	Adding func(Caller)
 
-	// StageAdded, if not nil, gets the context of the play and the number of its stages so far.
-	StageAdded func(play context.Context, stages int)
+	Watcher Watcher // may be nil
 
 	// Assumptions, if not nil, lets a listing make up the facts that it lacks.
 	Assumptions *Assumptions
+}
+
+// Watcher learns how far a build has got. It gets the index of a stage.
+type Watcher interface {
+	StageAdded(play context.Context, stage int)
+	DelegatedHere(stage int, t tasks.Task) // a role has given the control node a task
 }
 
 type buildKey struct{}

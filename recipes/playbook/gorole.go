@@ -146,7 +146,7 @@ func (b *building) run(a interp.Arrival, role recipes.Role, secrets recipes.Secr
 	ctx = program.WithBuild(ctx, func(build *program.Build) {
 		build.StepTags = b.tags
 		build.OrderScope = a.Position
-		build.StageAdded = nil // the role's stage is not one of the run
+		build.Watcher = nil // the role's stage is not one of the run
 		if a.Lenient {
 			build.Order = nil
 		}

@@ -30,12 +30,12 @@ type Recording struct {
 	err   error
 }
 
-// Record starts a trace, and [Recording.Stop] must follow. It fails if another trace goes on for too long.
-func (o *Observer) Record() (*Recording, error) {
+// Record starts a trace, and [Recording.Stop] must follow. It returns nil if another trace goes on for too long.
+func (o *Observer) Record() *Recording {
 	from, to := io.Pipe()
 	o.start(to)
 	if o.blocked {
-		return nil, errors.New("another execution trace is running")
+		return nil
 	}
 	r := &Recording{pipe: to, done: make(chan struct{})}
 	go func() {
@@ -43,7 +43,7 @@ func (o *Observer) Record() (*Recording, error) {
 		r.opens, r.err = opensIn(from)
 		_, _ = io.Copy(io.Discard, from) // the runtime waits for its writer
 	}()
-	return r, nil
+	return r
 }
 
 // Mark records the opens of the calling goroutine from now on, and of those that it starts.

@@ -27,9 +27,9 @@ func TestRecordingHasTheOpensAfterAMark(t *testing.T) {
 		open()
 	})
 
-	r, err := new(Observer).Record()
-	if err != nil {
-		t.Fatal(err)
+	r := new(Observer).Record()
+	if r == nil {
+		t.Fatal("another trace is running")
 	}
 	open()
 	r.Mark(1)

@@ -24,47 +24,56 @@ func (n *notifier) add(dir string) bool {
 		}
 		n.fd, n.dirs = fd, map[int32]string{}
 	}
-	// The kernel merges equal events in a row, so two opens need the close between them.
-	watch, err := unix.InotifyAddWatch(n.fd, dir, unix.IN_OPEN|unix.IN_CLOSE|unix.IN_ONLYDIR)
+	// The kernel merges equal events in a row, so two closes need the open between them.
+	watch, err := unix.InotifyAddWatch(n.fd, dir, unix.IN_OPEN|unix.IN_CLOSE_NOWRITE|unix.IN_ONLYDIR)
 	if err == nil {
 		n.dirs[int32(watch)] = dir
 	}
 	return !errors.Is(err, unix.ENOSPC)
 }
 
-func (n *notifier) stop() map[string]int {
+// queued returns the size of the events so far.
+func (n *notifier) queued() (size int) {
+	if n.dirs != nil {
+		size, _ = unix.IoctlGetInt(n.fd, unix.TIOCINQ) // cannot fail for inotify
+	}
+	return size
+}
+
+func (n *notifier) stop(marks []mark) []Read {
 	if n.dirs == nil {
 		return nil
 	}
+	events := make([]byte, n.queued()) // others may go on opening files
 	fd, dirs := n.fd, n.dirs
 	*n = notifier{}
 	defer func() { go unix.Close(fd) }() // the kernel takes tens of milliseconds
-
-	queued, err := unix.IoctlGetInt(fd, unix.TIOCINQ) // others may go on opening files
-	if err != nil || queued == 0 {
+	if len(events) == 0 {
 		return nil
 	}
-	events := make([]byte, queued)
 	size, err := unix.Read(fd, events)
 	if err != nil {
 		return nil
 	}
-	return countOpens(events[:size], dirs)
+	return readsIn(events[:size], dirs, marks)
 }
 
-func countOpens(events []byte, dirs map[int32]string) map[string]int {
-	counts := map[string]int{}
-	for len(events) > 0 {
+func readsIn(events []byte, dirs map[int32]string, marks []mark) (all []Read) {
+	latest := 0
+	for at := 0; at < len(events); {
+		for len(marks) > 0 && marks[0].queued <= at {
+			latest, marks = marks[0].value, marks[1:]
+		}
 		var e unix.InotifyEvent
-		size, err := binary.Decode(events, binary.NativeEndian, &e)
+		size, err := binary.Decode(events[at:], binary.NativeEndian, &e)
 		if err != nil || e.Mask&unix.IN_Q_OVERFLOW != 0 {
 			return nil
 		}
-		name := bytes.TrimRight(events[size:size+int(e.Len)], "\x00")
-		events = events[size+int(e.Len):]
-		if e.Mask == unix.IN_OPEN {
-			counts[filepath.Join(dirs[e.Wd], string(name))]++
+		name := bytes.TrimRight(events[at+size:][:e.Len], "\x00")
+		at += size + int(e.Len)
+		if e.Mask == unix.IN_CLOSE_NOWRITE {
+			all = append(all, Read{filepath.Join(dirs[e.Wd], string(name)), latest})
 		}
 	}
-	return counts
+	return all
 }

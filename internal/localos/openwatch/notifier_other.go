@@ -4,5 +4,6 @@ package openwatch
 
 type notifier struct{}
 
-func (*notifier) add(string) bool      { return false }
-func (*notifier) stop() map[string]int { return nil }
+func (*notifier) add(string) bool    { return false }
+func (*notifier) queued() int        { return 0 }
+func (*notifier) stop([]mark) []Read { return nil }

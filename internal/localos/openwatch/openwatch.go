@@ -1,4 +1,4 @@
-// Package openwatch counts how often any process opens the files below some directories. It needs Linux's
+// Package openwatch lists the reads of the files below some directories, by any process. It needs Linux's
 // inotify, and finds nothing on other systems.
 package openwatch
 
@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/localos/paths"
 )
@@ -15,9 +16,22 @@ import (
 // maxDirs is for one call of [Watch.Add]. A user may have as few as 8,192 watches.
 const maxDirs = 1000
 
+// Read says that a file has been opened only for reading, and closed again.
+type Read struct {
+	Path string // without symbolic links
+	Mark int    // the latest before it
+}
+
+// mark is a call of [Watch.Mark].
+type mark struct {
+	value  int
+	queued int // bytes of events before it
+}
+
 // Watch is ready as a zero value. It is not safe for concurrent use.
 type Watch struct {
 	notifier notifier
+	marks    []mark
 	seen     map[string]bool   // directories
 	links    map[string]string // the real paths of the symbolic links in them
 }
@@ -64,8 +78,26 @@ func isIgnored(dir string) bool {
 	return slices.Contains([]string{"", "proc", "sys"}, top) || dir == "/dev" || slices.Contains([]string{".git", "node_modules"}, filepath.Base(dir))
 }
 
-// Stop returns the counts by real path, without directories. They are nil if the system has lost some.
-func (w *Watch) Stop() map[string]int { return w.notifier.stop() }
+// Mark sets [Read.Mark] from now on. It reads nothing, so package readcount does not notice it.
+func (w *Watch) Mark(value int) { w.marks = append(w.marks, mark{value, w.notifier.queued()}) }
+
+// Stop returns the reads in their order, or nil if the system has lost some.
+func (w *Watch) Stop() []Read { return w.notifier.stop(w.marks) }
+
+// AreRead reports whether anything reads one of some files within a time. It takes their real paths.
+func AreRead(files []string, within time.Duration) bool {
+	if len(files) == 0 {
+		return false
+	}
+	var n notifier
+	wanted := map[string]bool{}
+	for _, name := range files {
+		wanted[name] = true
+		n.add(filepath.Dir(name))
+	}
+	time.Sleep(within)
+	return slices.ContainsFunc(n.stop(nil), func(r Read) bool { return wanted[r.Path] })
+}
 
 // Aliases returns the other paths of a file, through one of the symbolic links that the watch has seen.
 func (w *Watch) Aliases(real string) (all []string) {

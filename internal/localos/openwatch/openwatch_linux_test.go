@@ -2,10 +2,11 @@ package openwatch
 
 import (
 	"fmt"
-	"maps"
 	"os"
 	"slices"
+	"sync"
 	"testing"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/localos/paths"
 )
@@ -32,16 +33,18 @@ func read(t *testing.T, path string) {
 	must(t, err)
 }
 
-func TestCountsOpensBelowItsDirectories(t *testing.T) {
+func TestListsTheReadsBelowItsDirectories(t *testing.T) {
 	dir := tree(t)
 	var w Watch
 	w.Add(dir+"/missing", dir+"/in")
 	w.Add(dir + "/in/dist")
-	for _, name := range []string{"in", "in/dist", "in/dist", "in/.git", "out"} {
+	for i, name := range []string{"in", "in/dist", "in/dist", "in/.git", "out"} {
 		read(t, dir+"/"+name+"/a file")
+		w.Mark(i + 1)
 	}
-	want := map[string]int{dir + "/in/a file": 1, dir + "/in/dist/a file": 2}
-	if got := w.Stop(); !maps.Equal(got, want) {
+	must(t, os.WriteFile(dir+"/in/a file", nil, 0o600))
+	want := []Read{{dir + "/in/a file", 0}, {dir + "/in/dist/a file", 1}, {dir + "/in/dist/a file", 2}}
+	if got := w.Stop(); !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
@@ -70,9 +73,36 @@ func TestWatchesTheNearestDirectories(t *testing.T) {
 	w.Add(dir)
 	read(t, dir+"/in/a file")
 	read(t, dir+"/in/dist/a file")
-	if got := w.Stop(); !maps.Equal(got, map[string]int{dir + "/in/a file": 1}) {
+	if got := w.Stop(); !slices.Equal(got, []Read{{Path: dir + "/in/a file"}}) {
 		t.Errorf("got %v", got)
 	}
+}
+
+func TestAreRead(t *testing.T) {
+	dir := tree(t)
+	var reader sync.WaitGroup
+	defer reader.Wait()
+	done := make(chan struct{})
+	defer close(done)
+	reader.Go(func() {
+		for {
+			select {
+			case <-done:
+				return
+			case <-time.After(time.Millisecond):
+				_, _ = os.ReadFile(dir + "/in/a file") // the test fails below
+			}
+		}
+	})
+	if AreRead([]string{dir + "/in/other", dir + "/out/a file"}, 20*time.Millisecond) {
+		t.Error("the read of another file counts")
+	}
+	for range 1000 { // the reader may have to wait for a processor
+		if AreRead([]string{dir + "/in/a file"}, 20*time.Millisecond) {
+			return
+		}
+	}
+	t.Error("the read was missed")
 }
 
 func TestZeroWatchFindsNothing(t *testing.T) {

@@ -28,10 +28,10 @@ type Cache struct {
 func (c Cache) Reaches(line string) bool { return c.Uses[path.Base(line)] }
 
 // Problem explains why a step is out of date.
-func (c Cache) Problem() string {
-	return "the code at " + c.Line + " reads a local file only once, so it misses the changes of the run; " +
-		"read the file each time, or before the run if you need the old content"
-}
+func (c Cache) Problem() string { return "the code at " + c.Line + " reads a local file " + OnlyOnce }
+
+// OnlyOnce ends the description of a cache.
+const OnlyOnce = "only once, so it misses the changes of the run; read the file each time, or before the run if you need the old content"
 
 // Verdict says whether a step has the present content of the files. A higher one is worse.
 type Verdict int

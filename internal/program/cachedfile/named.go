@@ -29,11 +29,10 @@ func Named(dir string, commands ...string) []string {
 	return n.files
 }
 
-// NamedDirs returns the directories that the words of some commands name, and those of the files. It reads no file.
-func NamedDirs(dir string, commands ...string) []string {
+// NamedDirs returns the directories that the words of a command name, and those of the files. It reads no file.
+func NamedDirs(dir, command string) []string {
 	n := naming{dirs: []string{dir}}
-	text := strings.Join(commands, " ")
-	n.add(text[:min(len(text), maxCommand)])
+	n.add(command[:min(len(command), maxCommand)])
 	for _, path := range n.files {
 		n.addDir(filepath.Dir(path))
 	}

@@ -44,7 +44,7 @@ type Engine struct {
 
 	HostRecord *hostrecord.Options // see [converge.Config]
 	Leftovers  *Leftovers          // may be nil; needs HostRecord
-	FirstReads *firstreads.Finder  // may be nil; the builds must call its StageAdded
+	FirstReads *firstreads.Finder  // may be nil; it must be the [program.Watcher] of the builds
 
 	Check   bool
 	Forks   int

@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/cachedfile"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/runner/internal/engine/firstreads"
 )
 
 // observedCaches follows the caches that the source does not show; see package firstreads. Any step may use them.
@@ -31,10 +32,10 @@ func (b *builder) lookForCaches(build func()) {
 		build()
 		return
 	}
-	b.observed.due = b.run.engine.FirstReads.Observe(build)
+	b.observed.due = b.run.engine.FirstReads.Observe(len(b.done), build)
 }
 
-func (b *builder) observedCaches() []cachedfile.Cache {
+func (b *builder) observedCaches() []firstreads.Cache {
 	return b.run.engine.FirstReads.Caches(program.OutlineOf(b.last.Context()).Caches)
 }
 
@@ -44,7 +45,7 @@ func (b *builder) watchObservedCaches() {
 		return
 	}
 	for _, cache := range b.observedCaches() {
-		for _, path := range cache.Paths {
+		for path := range cache.Files {
 			if b.observed.files[path] == nil {
 				b.observed.files[path] = &heldFile{Original: cachedfile.OriginalOf(path)}
 			}
@@ -73,34 +74,37 @@ func (c *comparison) checkObservedCaches(users []stepid.Step) {
 	if len(users) == 0 {
 		return
 	}
-	users = slices.DeleteFunc(users, func(s stepid.Step) bool { return s.Rescues })
 	for _, cache := range c.observedCaches() {
-		stale, inDoubt := c.staleFiles(cache, users)
-		if len(stale) > 0 && len(users) > 0 {
-			c.errAtEnd = cmp.Or(c.errAtEnd, fmt.Errorf("the content of %s is out of date: %s", slices.Min(stale), cache.Problem()))
-		} else if inDoubt {
-			c.run.events.Warn(warning.LocalFile.Labelf("a local file may be out of date: %s", cache.Problem()))
-		}
+		c.checkObservedCache(cache, users)
 	}
 }
 
-// staleFiles returns those that a stage before the read has changed. It also reports whether any may have changed.
-func (c *comparison) staleFiles(cache cachedfile.Cache, users []stepid.Step) (stale []string, inDoubt bool) {
-	for _, path := range cache.Paths {
+func (c *comparison) checkObservedCache(cache firstreads.Cache, users []stepid.Step) {
+	var changed, stale []string
+	for path, stagesBefore := range cache.Files {
 		f := c.observed.files[path]
 		if f == nil || f.changedAt == 0 {
 			continue
 		}
-		inDoubt = true
-		if f.changedAt <= cache.StagesBefore {
+		changed = append(changed, path)
+		if cache.Certain && f.changedAt <= stagesBefore {
 			stale = append(stale, path)
 		}
 	}
-	if cache.Complete {
-		return stale, inDoubt
-	}
+	needsNew := false // a rescue may be meant to have the old content
 	for _, s := range users {
-		stale = append(stale, c.caches.watch.Outdating(s.Texts, cache.StagesBefore)...)
+		needsNew = needsNew || !s.Rescues
+		if !cache.Complete && !s.Rescues {
+			stale = append(stale, c.caches.watch.Outdating(s.Texts, cache.StagesBefore)...)
+		}
 	}
-	return stale, true
+	problem := cache.Cause + " " + cachedfile.OnlyOnce
+	switch {
+	case len(stale) > 0 && needsNew:
+		c.errAtEnd = cmp.Or(c.errAtEnd, fmt.Errorf("the content of %s is out of date: %s", slices.Min(stale), problem))
+	case len(changed) > 0:
+		c.run.events.Warn(warning.LocalFile.Labelf("the content of %s may be out of date: %s", slices.Min(changed), problem))
+	case !cache.Complete:
+		c.run.events.Warn(warning.LocalFile.Labelf("a step may be out of date: %s", problem))
+	}
 }

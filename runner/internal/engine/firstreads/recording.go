@@ -1,60 +1,100 @@
 package firstreads
 
 import (
-	"context"
+	"path"
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/localos/fileaccess"
 	"github.com/hrun-dev/hrun/internal/localos/openwatch"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/cachedfile"
+	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 // recording follows one build. It starts late, since a process can have only one trace, and most plays need none.
 type recording struct {
-	observer *fileaccess.Observer
-	trace    *fileaccess.Recording // nil before the first stage on this machine
-	watch    openwatch.Watch
-	err      error
+	observer  *fileaccess.Observer
+	stagesRun int // a cache gets their files as they are now
+
+	started bool
+	trace   *fileaccess.Recording // nil if another one is running
+	watch   openwatch.Watch
+	scanned map[string]bool // the texts of the tasks whose directories it has
 }
 
-func (r *recording) stageAdded(ctx context.Context, stages int) {
-	outline := program.OutlineOf(ctx)
-	local := outline.HasUserCode() && slices.ContainsFunc(outline.Targets(stages-1), isLocal)
-	if local && r.trace == nil && r.err == nil {
-		r.trace, r.err = r.observer.Record()
+func (r *recording) stageAdded(outline *program.Outline, stage int) {
+	isLocal := func(host inventory.Host) bool { return host.Connection.Kind == inventory.Local }
+	if stage >= r.stagesRun && outline.HasUserCode() && slices.ContainsFunc(outline.Targets(stage), isLocal) {
+		r.start()
+		for _, local := range outline.LocalTasks(stage) {
+			r.watchDirectoriesOf(local.Task)
+		}
+		r.watch.Add(".")
 	}
-	if r.trace == nil {
+	r.mark(stage + 1)
+}
+
+func (r *recording) delegatedHere(stage int, t tasks.Task) {
+	if stage < r.stagesRun {
 		return
 	}
-	if local {
-		r.watch.Add(directoriesOf(outline.LocalTasks(stages - 1))...)
-	}
-	r.trace.Mark(stages)
+	r.start()
+	r.watchDirectoriesOf(t)
+	r.watch.Add(".")
+	r.mark(stage)
 }
 
-func isLocal(host inventory.Host) bool { return host.Connection.Kind == inventory.Local }
-
-// directoriesOf returns those in which some tasks are likely to make files.
-func directoriesOf(tasks []program.LocalTask) (dirs []string) {
-	for _, t := range tasks {
-		dirs = append(dirs, cachedfile.NamedDirs(".", stepid.Of(t.Task).Texts...)...)
+func (r *recording) start() {
+	if !r.started {
+		r.started = true
+		r.trace = r.observer.Record()
 	}
-	return append(dirs, ".")
 }
 
-// stop returns nil if there is no trace.
-func (r *recording) stop() *opens {
+// watchDirectoriesOf adds those in which a script is likely to make files.
+func (r *recording) watchDirectoriesOf(t tasks.Task) {
+	if localuse.WritesWholeFiles(t) {
+		return
+	}
+	text := strings.Join(stepid.Of(t).Texts, " ")
+	if !r.scanned[text] {
+		r.scanned[text] = true
+		r.watch.Add(cachedfile.NamedDirs(".", text)...)
+	}
+}
+
+// mark takes the number of stages that the build has added.
+func (r *recording) mark(stages int) {
+	r.watch.Mark(stages)
+	if r.trace != nil {
+		r.trace.Mark(stages)
+	}
+}
+
+// stop returns nil if the recording has not started. After an error, the result has only paths.
+func (r *recording) stop() (*opens, error) {
+	if !r.started {
+		return nil, nil
+	}
+	found := &opens{byPath: counts[string]{}, watch: &r.watch}
+	for _, read := range r.watch.Stop() {
+		if !isSource(read.Path) {
+			found.byPath.add(read.Path, read.Mark)
+		}
+	}
 	if r.trace == nil {
-		return nil
+		return found, nil
 	}
 	all, err := r.trace.Stop()
-	byPath := r.watch.Stop()
-	if err != nil {
-		r.err = err
-		return nil
+	if err == nil {
+		found.byStack = programModules().countByStack(all)
 	}
-	return &opens{byStack: programModules().countByStack(all), byPath: byPath, watch: &r.watch}
+	return found, err
 }
+
+// isSource reports whether hrun may have read a file to analyze a recipe.
+func isSource(name string) bool { return path.Ext(name) == ".go" || path.Base(name) == "go.mod" }
