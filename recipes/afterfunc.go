@@ -43,6 +43,7 @@ func (h *Host) newAfterFunc(b *branch, source captured.Function) *program.AfterF
 			Collects:    source.Collects,
 			Reset:       resetOf(source),
 			AddsUp:      source.AddsUp || source.Acts && source.Idle,
+			Appends:     source.AddsUp,
 		}
 	}
 	return fn

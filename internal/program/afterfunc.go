@@ -49,6 +49,7 @@ type AfterSource struct {
 	MayRead     bool // it may read a file itself
 	Collects    bool // it keeps a result for the program
 	AddsUp      bool // it appends or counts, or only has effects that are not known
+	Appends     bool // it is known to append or count
 	Reset       Reset
 	UsesUp      bool // a call may take what the next one needs
 }

@@ -124,7 +124,7 @@ func (f *File) resets(recipe ast.Node, build uses) bool {
 func (u uses) resets(t target) bool { return u.assigns[t.name] || u.assigns[t.holder] }
 
 func (b *body) function(build, run uses, resets bool) Function {
-	fn := Function{Effects: b.effects(build, run), Idle: !b.usesHost, body: b, reset: resets}
+	fn := Function{Effects: b.effects(build, run), Idle: !b.usesHost && !b.usesKeptHost(), body: b, reset: resets}
 	fn.Late = cmp.Or(b.lateLocal(), b.lateReceiver())
 	fn.LateField = b.lateField()
 	fn.Untouched = fn.None && !b.callsBack && !b.aliases || !build.altersAny()

@@ -105,6 +105,35 @@ func restore(h *Host) error { h.Do(task) }`
 	}
 }
 
+func TestHostMayBeKept(t *testing.T) {
+	const helpers = `
+type S struct{ host *recipes.Host; target inventory.Host }
+func (s *S) send() { s.host.Do(task) }
+func (s *S) note(r Result) { s.seen[s.target.Name] = r }
+func deliver(c *lib.Client) { c.Send() }`
+	for _, c := range []struct {
+		build, on, after string
+		idle             bool
+	}{
+		{``, "h", `s.send()`, false},
+		{``, "h", `s.host.Do(task)`, false},
+		{`c := lib.Client{Host: h}`, "h", `c.Send()`, false},
+		{`var c = lib.New(h)`, "h", `deliver(&c)`, false},
+		{`same := h`, "h", `same.Do(task)`, false},
+		{``, "embedding", `embedding.Do(task)`, false},
+		{``, "h", `s.note(r)`, true},
+		{`c := lib.New(h.Name)`, "h", `c.Send()`, true},
+		{`s.port = vars.Get(h)`, "h", `s.db.Insert(r)`, true},
+		{`port := vars.Get(h)`, "h", `log.Print(port)`, true},
+	} {
+		source := "package p; func (s *S) On(h *Host) { " + c.build + "; " + c.on + ".After(step, func(_ *Host, r Result) {" + c.after + "}) }" + helpers
+		got := captured.Parse([]byte(source), func() [][]byte { return nil }).Functions()[1]
+		if got.Idle != c.idle {
+			t.Errorf("%+v: idle is %t", c, got.Idle)
+		}
+	}
+}
+
 func TestHostMayHaveAnAlias(t *testing.T) {
 	for body, idle := range map[string]bool{"host.Do(task)": false, "log.Print(r)": true} {
 		source := "package p; func role(h H) { h.After(step, func(host H, r Result) {" + body + "}) }"

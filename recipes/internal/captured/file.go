@@ -15,6 +15,8 @@ type File struct {
 	syntax   *ast.File
 	siblings func() []sibling
 	bodies   func() map[int]*body // by the line of the call of After
+
+	hostFields func() map[string]bool // the names of the package's fields that point to a host
 }
 
 // sibling is another file of the package.
@@ -29,6 +31,7 @@ func Parse(source []byte, siblings func() [][]byte) *File {
 	f := &File{lines: token.NewFileSet()}
 	f.syntax = f.parse(source)
 	f.bodies = sync.OnceValue(f.readBodies)
+	f.hostFields = sync.OnceValue(f.readHostFields)
 	f.siblings = sync.OnceValue(func() (all []sibling) {
 		for _, source := range siblings() {
 			all = append(all, sibling{source, sync.OnceValue(func() *ast.File { return f.parse(source) })})

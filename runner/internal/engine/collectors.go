@@ -157,7 +157,7 @@ func (b *builder) restore(lost bool) {
 	}
 }
 
-func mayAddUp(fn *program.AfterFunc) bool { return fn.Source == nil || fn.Source.AddsUp }
+func mayAddUp(fn *program.AfterFunc) bool { return fn.Source == nil || sourceOf(fn).AddsUp }
 
 // failToRestore lets the hosts finish.
 func (b *builder) failToRestore(fn *program.AfterFunc) {
@@ -185,12 +185,16 @@ func (b *builder) toRestore(lost bool) (due []*program.AfterFunc) {
 	return due
 }
 
-// sourceOf fills in cautious assumptions if the source is missing.
+// sourceOf fills in cautious assumptions if the source is missing. It takes a function whose stage has run.
 func sourceOf(fn *program.AfterFunc) program.AfterSource {
 	if fn.Source == nil {
 		return program.AfterSource{Samples: true, MayRead: true, Collects: len(fn.Added()) == 0}
 	}
-	return *fn.Source
+	source := *fn.Source
+	if source.Idle && len(fn.Added()) > 0 { // it has reached its host in a way that the source does not show
+		source.Idle, source.AddsUp = false, source.Appends
+	}
+	return source
 }
 
 // counterparts finds functions in another build. Those with equal keys are paired in their order.

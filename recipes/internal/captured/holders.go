@@ -1,0 +1,100 @@
+package captured
+
+import (
+	"go/ast"
+	"slices"
+)
+
+// A function of After need not use its parameter to add work. A struct or a library may have kept the host.
+
+// usesKeptHost reports whether the function, or one that it calls, may reach the host in such a way.
+func (b *body) usesKeptHost() bool {
+	holders := b.holders()
+	isHolder := func(e ast.Expr) bool { return holders[rootOf(withoutAddress(e))] }
+	var selected []string
+	for part := range b.parts {
+		_, isLiteral := part.(*ast.FuncLit) // the others have their own names
+		for n := range ast.Preorder(part) {
+			switch n := n.(type) {
+			case *ast.SelectorExpr:
+				selected = append(selected, n.Sel.Name)
+			case *ast.CallExpr:
+				passesHolder := slices.ContainsFunc(n.Args, isHolder) && b.file.declarationOf(n.Fun) != nil
+				if isLiteral && (isHolder(n.Fun) || passesHolder) {
+					return true
+				}
+			}
+		}
+	}
+	return slices.ContainsFunc(selected, func(name string) bool { return b.file.hostFields()[name] })
+}
+
+// holders returns the variables around the function that have been made from a host, or that have one.
+func (b *body) holders() map[string]bool {
+	holders := map[string]bool{}
+	if !slices.Contains(b.hosts, rootOf(b.call.Fun)) {
+		holders[rootOf(b.call.Fun)] = true
+	}
+	for n := range ast.Preorder(b.declaration) {
+		switch n := n.(type) {
+		case *ast.AssignStmt:
+			if slices.ContainsFunc(n.Rhs, b.givesHost) {
+				for _, e := range n.Lhs {
+					if name, plain := e.(*ast.Ident); plain { // for a field, its type decides
+						holders[name.Name] = true
+					}
+				}
+			}
+		case *ast.ValueSpec:
+			if slices.ContainsFunc(n.Values, b.givesHost) {
+				for _, name := range n.Names {
+					holders[name.Name] = true
+				}
+			}
+		}
+	}
+	delete(holders, "")
+	return holders
+}
+
+// givesHost reports whether an expression has a host itself, rather than one of its fields or methods.
+func (b *body) givesHost(e ast.Expr) (found bool) {
+	ast.Inspect(e, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.Ident:
+			found = found || slices.Contains(b.hosts, n.Name)
+		case *ast.SelectorExpr:
+			_, plain := n.X.(*ast.Ident)
+			return !plain
+		case *ast.FuncLit:
+			return false
+		}
+		return true
+	})
+	return found
+}
+
+// readHostFields implements [File.hostFields].
+func (f *File) readHostFields() map[string]bool {
+	names := map[string]bool{}
+	for _, file := range f.filesWith("Host") {
+		for n := range ast.Preorder(file) {
+			if s, isStruct := n.(*ast.StructType); isStruct {
+				addHostFields(names, s)
+			}
+		}
+	}
+	return names
+}
+
+func addHostFields(names map[string]bool, s *ast.StructType) {
+	for _, field := range s.Fields.List {
+		pointer, isPointer := field.Type.(*ast.StarExpr)
+		if !isPointer || nameOf(pointer.X) != "Host" {
+			continue
+		}
+		for _, name := range field.Names {
+			names[name.Name] = true
+		}
+	}
+}

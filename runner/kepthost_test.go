@@ -1,0 +1,61 @@
+package runner_test
+
+import (
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/file"
+)
+
+// sender keeps a host, so a function of After can add work without its parameter.
+type sender struct {
+	sendsTo *recipes.Host
+	path    string
+}
+
+func (s sender) sendText(text string) { s.sendsTo.Do(file.Content{Path: s.path, Body: text}) }
+
+func askYes(h *recipes.Host) recipes.Step {
+	return h.Task(command.Read{Name: "ask", Script: "printf yes"})
+}
+
+func sendThroughField(a *artifact, p *recipes.Play) error {
+	a.locally(p, "build", a.compile(""))
+	text := a.read("dist/app")
+	return a.onWeb(p, func(h *recipes.Host) {
+		s := sender{h, a.dir + "/out/app"}
+		h.After(askYes(h), func(_ *recipes.Host, r recipes.Result) error {
+			if r.Stdout == "yes" {
+				s.sendText(text)
+			}
+			return nil
+		})
+	})
+}
+
+// sendThroughMap hides the host from the analysis of the source.
+func sendThroughMap(a *artifact, p *recipes.Play) error {
+	a.locally(p, "build", a.compile(""))
+	text := a.read("dist/app")
+	return a.onWeb(p, func(h *recipes.Host) {
+		byName := map[string]*recipes.Host{}
+		byName["web"] = h
+		h.After(askYes(h), func(_ *recipes.Host, r recipes.Result) error {
+			if r.Stdout == "yes" {
+				byName["web"].Do(file.Content{Path: a.dir + "/out/app", Body: text})
+			}
+			return nil
+		})
+	})
+}
+
+func TestAfterThatAddsWorkThroughAKeptHostFailsForAnOldFile(t *testing.T) {
+	t.Parallel()
+	for _, stages := range []func(*artifact, *recipes.Play) error{sendThroughField, sendThroughMap} {
+		a := newArtifact(t, stages)
+		a.write("dist/app", "old")
+		a.expectStale(a.client.Apply(t.Context(), a))
+		a.expectShipped(a.client.Apply(t.Context(), a))
+	}
+}
