@@ -35,14 +35,16 @@ func (h *Host) newAfterFunc(b *branch, source captured.Function) *program.AfterF
 		fn.Source = &program.AfterSource{
 			Pure:        source.None && !source.Acts,
 			UsesUp:      source.UsesUp,
-			Idle:        source.Idle,
+			Idle:        source.Idle && !source.MayKeepHost,
+			IgnoresHost: source.Idle,
+			Acts:        source.Acts,
 			Samples:     source.Samples,
 			KeepsRandom: source.KeepsRandom,
 			KeepsState:  !source.Idle && (source.SetsLocal || source.Collects),
 			MayRead:     source.MayRead,
 			Collects:    source.Collects,
 			Reset:       resetOf(source),
-			AddsUp:      source.AddsUp || source.Acts && source.Idle,
+			AddsUp:      source.AddsUp || source.Acts && source.Idle && !source.MayKeepHost,
 			Appends:     source.AddsUp,
 		}
 	}
@@ -51,11 +53,7 @@ func (h *Host) newAfterFunc(b *branch, source captured.Function) *program.AfterF
 
 // showsRead implements [stepid.Step.Rereads]. B may be nil.
 func (p *Play) showsRead(b *branch) bool {
-	if b == nil {
-		return false
-	}
-	file, line := b.caller.Position()
-	return p.sourceFile(file).functions[line].MayRead
+	return b != nil && p.sourceOf(b).Reads
 }
 
 func resetOf(source captured.Function) program.Reset {

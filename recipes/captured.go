@@ -26,6 +26,15 @@ func (p *Play) sourceFile(file string) sourceFile {
 	})
 }
 
+// sourceOf returns the zero value for a method of another package, since the source may have a namesake of that.
+func (p *Play) sourceOf(b *branch) captured.Function {
+	if b.isForeign {
+		return captured.Function{}
+	}
+	file, line := b.caller.Position()
+	return p.sourceFile(file).functions[line]
+}
+
 // afterFunction is a function of [Host.After], and the call that has given it what it sets.
 type afterFunction struct {
 	captured.Function
@@ -33,9 +42,8 @@ type afterFunction struct {
 }
 
 // afterFunction returns that of the call of After that is under way.
-func (p *Play) afterFunction(caller program.Caller) afterFunction {
-	file, line := caller.Position()
-	fn := afterFunction{p.sourceFile(file).functions[line], caller}
+func (p *Play) afterFunction(b *branch) afterFunction {
+	fn := afterFunction{p.sourceOf(b), b.caller}
 	if !fn.ReachesCallers() {
 		return fn
 	}
@@ -63,7 +71,7 @@ const afterHint = "add that work inside the function, or use Play.Result in a la
 // checkCaptured looks for a build that reads what the branch's function sets. Mostly, only a comparison
 // during the run can tell; see [program.Setter]. Where there can be none, the source decides.
 func (h *Host) checkCaptured(b *branch) {
-	fn := h.play.afterFunction(b.caller)
+	fn := h.play.afterFunction(b)
 	fn.Once = fn.Once || pointsTo(h.play.recipe, fn.OnceIn)
 	b.effects, b.usesUp = fn.Effects, fn.UsesUp
 	inPlaybook := program.BuildOf(h.play.Context()).OrderScope != ""

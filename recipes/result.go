@@ -61,6 +61,7 @@ func (h *Host) After(s Step, then func(h *Host, r Result) error) {
 		h.steps++
 		b := &branch{of: s, then: then, tags: h.tags, place: fmt.Sprintf("%s, task %d", h.place, h.steps), within: h.within}
 		b.caller = program.CallSite()
+		b.isForeign = b.caller.IsForeignMethod(then)
 		b.section = h.section
 		b.source = Work{Task: Message{Name: s.title}}
 		if source, ok := s.work(); ok {
@@ -73,8 +74,7 @@ func (h *Host) After(s Step, then func(h *Host, r Result) error) {
 			b.then = h.play.withSharedResult(s, then)
 		}
 		if h.play != nil {
-			file, line := b.caller.Position()
-			b.keepsNothing = h.play.sourceFile(file).functions[line].KeepsNothing
+			b.keepsNothing = h.play.sourceOf(b).KeepsNothing
 		}
 		if h.play != nil && !h.expanding {
 			h.checkCaptured(b)
@@ -107,6 +107,7 @@ type branch struct {
 	source        Work // of the step
 	caller        program.Caller
 	section       section
+	isForeign     bool // see [Play.sourceOf]
 
 	effects      captured.Effects
 	setter       *program.Setter    // may be nil

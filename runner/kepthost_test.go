@@ -59,3 +59,27 @@ func TestAfterThatAddsWorkThroughAKeptHostFailsForAnOldFile(t *testing.T) {
 		a.expectShipped(a.client.Apply(t.Context(), a))
 	}
 }
+
+// notebook is made from a host, and adds no work to it.
+type notebook struct{ note func(string) }
+
+func TestAfterThatOnlyReportsIsCalledOnce(t *testing.T) {
+	var notes []string
+	notebookFor := func(*recipes.Host) notebook {
+		return notebook{func(text string) { notes = append(notes, text) }}
+	}
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		a.locally(p, "build", a.compile(""))
+		return a.onWeb(p, func(h *recipes.Host) {
+			book := notebookFor(h)
+			h.After(askYes(h), func(_ *recipes.Host, r recipes.Result) error {
+				book.note(r.Stdout)
+				return nil
+			})
+		})
+	})
+	_, err := a.client.Apply(t.Context(), a)
+	if err != nil || len(notes) != 1 {
+		t.Errorf("the notes are %q; error: %v", notes, err)
+	}
+}

@@ -43,6 +43,8 @@ type AfterKeys [3]string
 type AfterSource struct {
 	Pure        bool // it has no effect besides its work
 	Idle        bool // it adds no work
+	IgnoresHost bool // it does not use its own Host, so only a host from elsewhere can get work
+	Acts        bool // it may have effects that are not known
 	Samples     bool // it sets a variable for later functions, to a value that another call may not give
 	KeepsRandom bool // it keeps a random value for the program
 	KeepsState  bool // it may add work, and sets a variable or a field

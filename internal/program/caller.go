@@ -90,9 +90,19 @@ func (c Caller) Package() string {
 	if c == 0 {
 		return ""
 	}
-	dir, function := path.Split(c.frame().Function)
+	return packageOf(c.frame().Function)
+}
+
+func packageOf(function string) string {
+	dir, function := path.Split(function)
 	name, _, _ := strings.Cut(function, ".")
 	return dir + name
+}
+
+// IsForeignMethod reports whether a function is a method value from another package than the place.
+func (c Caller) IsForeignMethod(function any) bool {
+	name := runtime.FuncForPC(reflect.ValueOf(function).Pointer()).Name()
+	return strings.HasSuffix(name, "-fm") && packageOf(name) != c.Package()
 }
 
 // Function returns the full name of the place's function, or of the one around a function literal.

@@ -37,7 +37,8 @@ type Function struct {
 	// may be empty. Unlike a local variable, a field may have its value in a later build.
 	Late, LateField string
 
-	Idle bool // it adds no work
+	Idle        bool // it adds no work through its own host
+	MayKeepHost bool // it is idle, but seems to have a host from elsewhere; see holders.go
 
 	KeepsNothing bool // it is known to do nothing else; see keeps.go
 	KeepsRandom  bool // it seems to keep a random value for the program
@@ -58,6 +59,7 @@ type Function struct {
 	Acts      bool // it may have effects that are not known
 	SetsLocal bool // it alters a variable of the build
 	MayRead   bool // its own code may read a file
+	Reads     bool // that code has a call such as os.ReadFile
 	FillsKept bool // the build keeps such a variable for the program
 
 	body  *body
@@ -124,7 +126,8 @@ func (f *File) resets(recipe ast.Node, build uses) bool {
 func (u uses) resets(t target) bool { return u.assigns[t.name] || u.assigns[t.holder] }
 
 func (b *body) function(build, run uses, resets bool) Function {
-	fn := Function{Effects: b.effects(build, run), Idle: !b.usesHost && !b.usesKeptHost(), body: b, reset: resets}
+	fn := Function{Effects: b.effects(build, run), Idle: !b.usesHost, body: b, reset: resets}
+	fn.MayKeepHost = fn.Idle && b.usesKeptHost()
 	fn.Late = cmp.Or(b.lateLocal(), b.lateReceiver())
 	fn.LateField = b.lateField()
 	fn.Untouched = fn.None && !b.callsBack && !b.aliases || !build.altersAny()
@@ -137,6 +140,7 @@ func (b *body) function(build, run uses, resets bool) Function {
 	fn.SetsLocal = len(b.localNames()) > 0
 	fn.Samples = fn.SetsLocal && b.samples
 	fn.MayRead = b.samples || b.reads
+	fn.Reads = b.reads
 	fn.FillsKept = b.keeps(b.localNames())
 	fn.AddsUp = b.addsUp()
 	fn.Doubles = !fn.FillsKept && slices.ContainsFunc(b.targets, func(t target) bool { return t.addsUp && !build.resets(t) })

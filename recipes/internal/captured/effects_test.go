@@ -113,23 +113,27 @@ func (s *S) note(r Result) { s.seen[s.target.Name] = r }
 func deliver(c *lib.Client) { c.Send() }`
 	for _, c := range []struct {
 		build, on, after string
-		idle             bool
+		kept             bool
 	}{
-		{``, "h", `s.send()`, false},
-		{``, "h", `s.host.Do(task)`, false},
-		{`c := lib.Client{Host: h}`, "h", `c.Send()`, false},
-		{`var c = lib.New(h)`, "h", `deliver(&c)`, false},
-		{`same := h`, "h", `same.Do(task)`, false},
-		{``, "embedding", `embedding.Do(task)`, false},
-		{``, "h", `s.note(r)`, true},
-		{`c := lib.New(h.Name)`, "h", `c.Send()`, true},
-		{`s.port = vars.Get(h)`, "h", `s.db.Insert(r)`, true},
-		{`port := vars.Get(h)`, "h", `log.Print(port)`, true},
+		{``, "h", `s.send()`, true},
+		{``, "h", `s.host.Do(task)`, true},
+		{`c := lib.Client{Host: h}`, "h", `c.Send()`, true},
+		{`var c = lib.New(h)`, "h", `deliver(&c)`, true},
+		{`same := h`, "h", `same.Do(task)`, true},
+		{`tagged := h.Tag("app")`, "h", `tagged.Do(task)`, true},
+		{`c := C{do: h.Do}`, "h", `c.do(task)`, true},
+		{`c := C{run: func() { h.Do(task) }}`, "h", `c.run()`, true},
+		{`for _, c := range lib.All(h) {}`, "h", `c.Send()`, true},
+		{``, "embedding", `embedding.Do(task)`, true},
+		{``, "h", `s.note(r)`, false},
+		{`c := lib.New(h.Name)`, "h", `c.Send()`, false},
+		{`s.port = vars.Get(h)`, "h", `s.db.Insert(r)`, false},
+		{`port := vars.Get(h)`, "h", `log.Print(port)`, false},
 	} {
 		source := "package p; func (s *S) On(h *Host) { " + c.build + "; " + c.on + ".After(step, func(_ *Host, r Result) {" + c.after + "}) }" + helpers
 		got := captured.Parse([]byte(source), func() [][]byte { return nil }).Functions()[1]
-		if got.Idle != c.idle {
-			t.Errorf("%+v: idle is %t", c, got.Idle)
+		if got.MayKeepHost != c.kept {
+			t.Errorf("%+v: got %t", c, got.MayKeepHost)
 		}
 	}
 }

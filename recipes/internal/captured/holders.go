@@ -3,6 +3,7 @@ package captured
 import (
 	"go/ast"
 	"slices"
+	"strings"
 )
 
 // A function of After need not use its parameter to add work. A struct or a library may have kept the host.
@@ -35,21 +36,23 @@ func (b *body) holders() map[string]bool {
 	if !slices.Contains(b.hosts, rootOf(b.call.Fun)) {
 		holders[rootOf(b.call.Fun)] = true
 	}
+	note := func(values []ast.Expr, variables ...ast.Expr) {
+		for _, e := range variables {
+			name, plain := e.(*ast.Ident) // for a field, its type decides
+			if plain && slices.ContainsFunc(values, b.givesHost) {
+				holders[name.Name] = true
+			}
+		}
+	}
 	for n := range ast.Preorder(b.declaration) {
 		switch n := n.(type) {
 		case *ast.AssignStmt:
-			if slices.ContainsFunc(n.Rhs, b.givesHost) {
-				for _, e := range n.Lhs {
-					if name, plain := e.(*ast.Ident); plain { // for a field, its type decides
-						holders[name.Name] = true
-					}
-				}
-			}
+			note(n.Rhs, n.Lhs...)
+		case *ast.RangeStmt:
+			note([]ast.Expr{n.X}, n.Value)
 		case *ast.ValueSpec:
-			if slices.ContainsFunc(n.Values, b.givesHost) {
-				for _, name := range n.Names {
-					holders[name.Name] = true
-				}
+			for _, name := range n.Names {
+				note(n.Values, name)
 			}
 		}
 	}
@@ -57,7 +60,7 @@ func (b *body) holders() map[string]bool {
 	return holders
 }
 
-// givesHost reports whether an expression has a host itself, rather than one of its fields or methods.
+// givesHost reports whether an expression has a host, or a method that adds work to one. Its fields do not count.
 func (b *body) givesHost(e ast.Expr) (found bool) {
 	ast.Inspect(e, func(n ast.Node) bool {
 		switch n := n.(type) {
@@ -65,9 +68,7 @@ func (b *body) givesHost(e ast.Expr) (found bool) {
 			found = found || slices.Contains(b.hosts, n.Name)
 		case *ast.SelectorExpr:
 			_, plain := n.X.(*ast.Ident)
-			return !plain
-		case *ast.FuncLit:
-			return false
+			return !plain || n.Sel.Name == "Tag" || strings.HasPrefix(n.Sel.Name, "Do")
 		}
 		return true
 	})

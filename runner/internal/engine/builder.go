@@ -187,7 +187,7 @@ func (b *builder) afterStage(ctx context.Context, s *recipes.Stage) bool {
 		return true
 	}
 	b.running = nil
-	b.collected.take(b.last, c.at+1)
+	b.collected.take(b.last, c.at+1, b.late.reads)
 	b.noteWriteBacks(c.at + 1)
 	var err error
 	b.outdated, err = c.followLocalFiles(ctx)

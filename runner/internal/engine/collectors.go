@@ -28,10 +28,11 @@ type collected struct {
 	intact   bool // there has been no build and no call since the results were restored
 }
 
-// take adds the functions of a play's first stages.
-func (c *collected) take(play *recipes.Play, stages int) {
+// take adds the functions of a play's first stages. It is told whether that build may have read a file.
+func (c *collected) take(play *recipes.Play, stages int, buildReads bool) {
 	for ; c.stages < stages; c.stages++ {
 		for _, fn := range inOrderOfCalls(calledIn(play, c.stages)) {
+			settleIdle(fn, buildReads)
 			c.called = append(c.called, fn)
 			c.intact = c.intact && sourceOf(fn).Reset == program.ResetNone
 		}
@@ -157,7 +158,7 @@ func (b *builder) restore(lost bool) {
 	}
 }
 
-func mayAddUp(fn *program.AfterFunc) bool { return fn.Source == nil || sourceOf(fn).AddsUp }
+func mayAddUp(fn *program.AfterFunc) bool { return fn.Source == nil || fn.Source.AddsUp }
 
 // failToRestore lets the hosts finish.
 func (b *builder) failToRestore(fn *program.AfterFunc) {
@@ -185,16 +186,23 @@ func (b *builder) toRestore(lost bool) (due []*program.AfterFunc) {
 	return due
 }
 
-// sourceOf fills in cautious assumptions if the source is missing. It takes a function whose stage has run.
+// sourceOf fills in cautious assumptions if the source is missing.
 func sourceOf(fn *program.AfterFunc) program.AfterSource {
 	if fn.Source == nil {
 		return program.AfterSource{Samples: true, MayRead: true, Collects: len(fn.Added()) == 0}
 	}
-	source := *fn.Source
-	if source.Idle && len(fn.Added()) > 0 { // it has reached its host in a way that the source does not show
-		source.Idle, source.AddsUp = false, source.Appends
+	return *fn.Source
+}
+
+// settleIdle corrects the source's guess about a function that ignores its host, once its stage has run. Another
+// call may repeat an effect, so it stays idle unless it has added work, or seems to have both a host and a file.
+func settleIdle(fn *program.AfterFunc, buildReads bool) {
+	s := fn.Source
+	if s == nil || !s.IgnoresHost {
+		return
 	}
-	return source
+	s.Idle = len(fn.Added()) == 0 && (s.Idle || !fn.HoldsFile(buildReads))
+	s.AddsUp = s.Appends || s.Acts && s.Idle
 }
 
 // counterparts finds functions in another build. Those with equal keys are paired in their order.

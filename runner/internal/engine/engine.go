@@ -95,7 +95,7 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 		}
 		if err == nil {
 			r.stages(ctx, now, later)
-			b.collected.take(b.last, len(b.done)) // a run that stops has not reported its last stage
+			b.collected.take(b.last, len(b.done), b.late.reads) // a run that stops has not reported its last stage
 			b.checkStoppedStage(ctx)
 			b.endPauses()
 			b.checkStanding(ctx)

@@ -90,6 +90,7 @@ func (l *lateCheck) findSuspects() {
 		mayCount := len(l.changes) == 1 && hasWork && fn.Host == l.changes[0].Host // see [lateWork.count]
 		switch {
 		case sourceOf(fn).Idle:
+			l.warnOfIdle(fn)
 		case fn.CleansUp, l.collected.wouldDouble(fn):
 			if l.followsChange(fn) {
 				l.untestable = append(l.untestable, fn)
@@ -99,6 +100,14 @@ func (l *lateCheck) findSuspects() {
 		default:
 			add(at, l.follows[at] || mayCount)
 		}
+	}
+}
+
+// warnOfIdle takes a function that is not called again. With the new file, it might add work through unknown code.
+func (l *lateCheck) warnOfIdle(fn *program.AfterFunc) {
+	written := l.late.written || l.follows[site{fn.Host, fn.Line}] && len(l.inputWrites()) > 0
+	if written && fn.Source.Acts && fn.HoldsOtherFile(l.readFiles.unchanged()).ShowsRead() {
+		l.run.events.Warn(warning.LocalFile.Labelf("%s: this function of After may have used a local file as it was before a change; read the file inside the function", fn.Line))
 	}
 }
 

@@ -67,7 +67,10 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	c.late.written = c.late.written || len(c.inputWrites()) > 0
 	c.late.changed = cmp.Or(c.renewed, c.late.changed)
 	outdated = outdated && !c.late.onlyCounts(c.later, c.all)
-	grows := !outdated && err == nil && c.gainsLateStage(paused)
+	if err == nil {
+		err = c.refuseMissedFunctions()
+	}
+	grows := !outdated && err == nil && (c.gainsLateStage(paused) || c.recountsFunctions(paused))
 	if outdated && c.run.engine.share != nil { // one worker cannot change the play
 		return false, fmt.Errorf("stage %s has changed a local file, but the later stages have run with the old one; in a distributed run, make the file beforehand", c.done[c.at].Name)
 	}

@@ -28,7 +28,7 @@ func (l *lateCheck) afterOwnWrite(steps []stepid.Step) []stepid.Step {
 // nestedBranches returns those of the functions that may pass such a file to a nested one.
 func (l *lateCheck) nestedBranches() (all []converge.LocalBranch) {
 	for _, fn := range l.called {
-		if !hasNested(fn) || rereads(fn) || fn.CleansUp || !sourceOf(fn).MayRead || len(l.afterOwnWrite(fn.Added())) == 0 {
+		if !hasNested(fn) || rereads(fn) || fn.CleansUp || len(l.afterOwnWrite(fn.Added())) == 0 {
 			continue
 		}
 		again := func() []stepid.Step {
