@@ -13,6 +13,7 @@ func (h *Host) newAfterFunc(b *branch, source captured.Function) *program.AfterF
 		Host:      h.Name,
 		Line:      b.caller.Short(),
 		CleansUp:  h.section.cleansUp(),
+		Rescues:   h.section.rescues(),
 		HoldsFile: h.play.fileTraceOf(b.caller, b),
 		Keys:      sync.OnceValue(func() program.AfterKeys { return h.branchKeys(b) }),
 		Added:     sync.OnceValue(func() []stepid.Step { return h.stepsAdded(b, b.allAdded()) }),

@@ -20,6 +20,7 @@ type AfterFunc struct {
 	Calls
 	Host, Line string
 	CleansUp   bool // it is in Rescue, Rollback or Always, and so may put back old content
+	Rescues    bool // likewise, but Always does not count
 	HoldsFile  stepid.FileTrace
 	Source     *AfterSource // nil if that was not found
 	Keys       func() AfterKeys

@@ -195,13 +195,14 @@ func sourceOf(fn *program.AfterFunc) program.AfterSource {
 }
 
 // settleIdle corrects the source's guess about a function that ignores its host, once its stage has run. Another
-// call may repeat an effect, so it stays idle unless it has added work, or seems to have both a host and a file.
+// call may repeat an effect, so it stays idle unless it has added work, or has a file and may add some or reject that.
 func settleIdle(fn *program.AfterFunc, buildReads bool) {
 	s := fn.Source
 	if s == nil || !s.IgnoresHost {
 		return
 	}
-	s.Idle = len(fn.Added()) == 0 && (s.Idle || !fn.HoldsFile(buildReads))
+	mayUseFile := (!s.Idle || s.Pure) && fn.HoldsFile(buildReads)
+	s.Idle = len(fn.Added()) == 0 && !mayUseFile
 	s.AddsUp = s.Appends || s.Acts && s.Idle
 }
 

@@ -88,10 +88,12 @@ func (l *lateCheck) findSuspects() {
 		hasWork := len(l.ran[at]) > 0
 		mayOnlyCollect := fn.Source == nil && !hasWork && !l.changesForOthers() && l.late.changed == nil
 		mayCount := len(l.changes) == 1 && hasWork && fn.Host == l.changes[0].Host // see [lateWork.count]
+		// If Always restores a file of its own stage, a new build has the same work.
+		mayNeedOld := fn.Rescues || fn.CleansUp && l.late.changed != nil
 		switch {
 		case sourceOf(fn).Idle:
 			l.warnOfIdle(fn)
-		case fn.CleansUp, l.collected.wouldDouble(fn):
+		case mayNeedOld, l.collected.wouldDouble(fn):
 			if l.followsChange(fn) {
 				l.untestable = append(l.untestable, fn)
 			}

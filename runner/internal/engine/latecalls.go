@@ -99,7 +99,7 @@ func (l *lateCheck) workOf(b *sideBuild, of map[site]bool, results func(*program
 				calls := results(fn)
 				steps, failed := renewed[fn].Repeat(calls)
 				if failed && calls == &fn.Calls && !fn.Failed.Load() { // it rejects the new file
-					steps = rejected(fn.Added())
+					steps = rejected(fn)
 				}
 				if b == l.late.spare && calls == &fn.Calls && !failed {
 					l.checkRepeated(fn, bySite(steps))
@@ -186,8 +186,11 @@ func (l *lateCheck) addDeferred(to work, play *recipes.Play, of map[site]bool) {
 }
 
 // rejected returns steps that differ from all real ones on their lines.
-func rejected(steps []stepid.Step) []stepid.Step {
-	steps = slices.Clone(steps)
+func rejected(fn *program.AfterFunc) []stepid.Step {
+	steps := slices.Clone(fn.Added())
+	if len(steps) == 0 && sourceOf(fn).Pure { // it only tests its result
+		steps = []stepid.Step{{Host: fn.Host, Line: fn.Line, Title: "a function of After"}}
+	}
 	for i := range steps {
 		steps[i].Content = stepid.Of("rejected")
 	}
