@@ -1,6 +1,8 @@
 package runner_test
 
 import (
+	"os"
+	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/recipes"
@@ -81,5 +83,25 @@ func TestAfterThatOnlyReportsIsCalledOnce(t *testing.T) {
 	_, err := a.client.Apply(t.Context(), a)
 	if err != nil || len(notes) != 1 {
 		t.Errorf("the notes are %q; error: %v", notes, err)
+	}
+}
+
+func TestAfterThatPassesAnOldFileToUnknownCodeWarns(t *testing.T) {
+	t.Parallel()
+	book := notebook{func(string) {}}
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		content := string(recipes.Must(os.ReadFile(a.dir + "/dist/app")))
+		return a.onWeb(p, func(h *recipes.Host) {
+			h.Task(a.compile("")).On(recipes.ControlNode(p.Inventory))
+			h.After(askYes(h), func(*recipes.Host, recipes.Result) error {
+				book.note(content)
+				return nil
+			})
+		})
+	})
+	a.write("dist/app", "old")
+	result, err := a.client.Apply(t.Context(), a)
+	if err != nil || !strings.Contains(strings.Join(result.Warnings, ""), "as it was before a change") {
+		t.Errorf("the warnings are %q; error: %v", result.Warnings, err)
 	}
 }

@@ -67,6 +67,20 @@ func TestLoopOfAfterOverAListingBeforeItsStageWarns(t *testing.T) {
 	a.expectSentNames("a")
 }
 
+func TestLoopOfAfterThatLosesAllItsFilesWarns(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		a.locally(p, "build", a.run("rm -f dist/a"))
+		return a.onWeb(p, func(h *recipes.Host) { a.afterEach(h, a.listed("dist")) })
+	})
+	a.write("dist/a", "")
+	result, err := a.client.Apply(t.Context(), a)
+	if err != nil || !strings.Contains(strings.Join(result.Warnings, ""), "chosen its calls of After") {
+		t.Errorf("the warnings are %q; error: %v", result.Warnings, err)
+	}
+	a.expectSentNames("a")
+}
+
 func TestLoopOfAfterThatMissesAFileOfItsOwnStageFails(t *testing.T) {
 	t.Parallel()
 	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {

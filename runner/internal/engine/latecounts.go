@@ -11,13 +11,13 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 )
 
-// A recipe may call After once for each local file, or only for some content. Such a function is no listed step,
-// and one that the running build lacks gets no result for a [lateCheck]. So the functions are counted.
+// A recipe may call After once for each local file, or only for some content. Comparing the steps does not show
+// that, and a [lateCheck] only tests the functions that have run. So this file counts the functions of both builds.
 //
 // Invariant: later stages get the functions of a new build, or the run fails. A choice stands with a warning, and
 // so does a read before the stage.
 
-// functions has those of some stages, by their site.
+// functions has the functions of After in some stages, by their site.
 type functions map[site][]stepid.Step
 
 // functionsOf returns those of the later stages, and those that follow a change in the stage that has just run.
@@ -62,7 +62,7 @@ func (c *comparison) countsFunctions() bool {
 	return c.renewed != nil && !c.renewed.chose && len(c.rewritten) == 0 && c.late.counted == nil
 }
 
-// refuseMissedFunctions returns an error if the stage that has just run would now have more of them.
+// refuseMissedFunctions returns an error if the stage that has just run would now have more functions.
 func (c *comparison) refuseMissedFunctions() error {
 	if !c.countsFunctions() || len(c.inputWrites()) == 0 {
 		return nil
@@ -77,30 +77,27 @@ func (c *comparison) refuseMissedFunctions() error {
 		c.warnOfChoice(missed)
 		return nil
 	}
-	return fmt.Errorf("%s is out of date: stage %s has changed a local file, and the recipe would now add more of them; "+
-		"make the file in an earlier stage, or read it in Host.After", missed.Describe(), c.done[c.at].Name)
+	return fmt.Errorf("%s is out of date: with the local files that stage %s has changed, the recipe would call After more often; "+
+		"make the files in an earlier stage, or read them in Host.After", missed.Describe(), c.done[c.at].Name)
 }
 
-// recountsFunctions reports whether to replace the later stages, since they have more or fewer of them now.
+// recountsFunctions reports whether to replace the later stages, since they have more or fewer functions now.
 func (c *comparison) recountsFunctions(paused *sideBuild) bool {
 	if !c.countsFunctions() || c.at+1 == len(c.done) {
 		return false
 	}
 	_, old := c.functionsOf(c.last)
 	_, now := c.functionsOf(c.renewed.Play)
-	step, gains := now.beyond(old)
-	if now.lacksSiteOf(old) {
-		if gains {
-			c.warnOfChoice(step)
-		}
+	step, differs := now.beyond(old)
+	if !differs {
+		step, differs = old.beyond(now)
+	}
+	if !differs {
 		return false
 	}
-	if !gains {
-		var loses bool
-		step, loses = old.beyond(now)
-		if !loses {
-			return false
-		}
+	if now.lacksSiteOf(old) {
+		c.warnOfChoice(step)
+		return false
 	}
 	if paused == nil {
 		c.errAtEnd = cmp.Or(c.errAtEnd, fmt.Errorf("%s may be out of date: stage %s has changed local files, and hrun cannot tell "+

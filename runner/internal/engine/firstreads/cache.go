@@ -51,6 +51,7 @@ func newCache(first, second *opens) *cache {
 	if len(c.stacks) == 0 {
 		return nil
 	}
+	// The trace says how many files the cache has. If inotify has seen more, another process has read some.
 	reads := read.total(func(string) bool { return true })
 	atMost := opened.total(func(stack) bool { return true })
 	atLeast := opened.total(func(s stack) bool { return !s.mayWrite })

@@ -4,12 +4,12 @@ import "github.com/hrun-dev/hrun/internal/localos/openwatch"
 
 // opens is what one build has done.
 type opens struct {
-	byStack counts[stack] // nil if there is no trace
+	byStack counts[stack] // nil if the build could not be traced
 	byPath  counts[string]
 	watch   *openwatch.Watch
 }
 
-// exceeds reports whether the build may have filled a cache, which another has not.
+// exceeds reports whether the build has opened more than another, and so may have filled a cache.
 func (o *opens) exceeds(other *opens) bool {
 	if o.byStack == nil {
 		return len(o.byPath.without(other.byPath)) > 0
@@ -21,7 +21,7 @@ type counts[K comparable] map[K]count
 
 type count struct {
 	n            int
-	stagesBefore int // the first of them
+	stagesBefore int // how many the build had added before the first open
 }
 
 func (c counts[K]) add(key K, stagesBefore int) {
@@ -33,7 +33,7 @@ func (c counts[K]) add(key K, stagesBefore int) {
 	c[key] = sum
 }
 
-// without returns the counts that are higher than some others, less those.
+// without subtracts other counts, and keeps the positive results.
 func (c counts[K]) without(others counts[K]) counts[K] {
 	more := counts[K]{}
 	for key, own := range c {

@@ -80,8 +80,7 @@ func (m modules) userLine(frames []xtrace.StackFrame) string {
 	return ""
 }
 
-// modules are the paths of those in this program. Only they set its code apart from Go's library, since a
-// module's path need not have a dot.
+// modules has the paths of this program's modules. They tell its code from Go's library, even if a path has no dot.
 type modules []string
 
 func programModules() modules {
