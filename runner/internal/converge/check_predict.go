@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/forecast"
 	"github.com/hrun-dev/hrun/tasks"
@@ -33,7 +34,7 @@ type waitError struct {
 func (e waitError) Error() string { return e.why + " " + e.step }
 func (e waitError) Unwrap() error { return e.current }
 
-func dependsOn(title string) error { return waitError{why: "it depends on the result of", step: title} }
+func dependsOn(title string) error { return waitError{why: reporttext.DependsOnResult, step: title} }
 
 // The usual values of waitError.why.
 const (

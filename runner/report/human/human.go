@@ -67,6 +67,7 @@ type Reporter struct {
 	unlisted    unlisted
 
 	// Already printed.
+	handlers   possibleHandlers
 	warnings   reporttext.Warnings
 	repeats    int                          // of warnings, for other places; those are left out
 	blocks     map[reporttext.Digest]string // diffs and script output, with the first host of each
@@ -110,8 +111,14 @@ func (r *Reporter) Report(e report.Event) {
 	}
 	r.live.note(e)
 	r.notes.Add(e)
+	repeats := false
+	if !r.options.Verbose {
+		repeats = r.handlers.add(e)
+	}
+	e = withCondition(e)
 	text += r.release(e)
 	switch {
+	case repeats:
 	case r.hold(e):
 	case e.Kind == report.Task:
 		r.record(e)

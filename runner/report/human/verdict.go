@@ -16,6 +16,9 @@ func (r *Reporter) remarks(s *report.Summary) (text string) {
 	for _, note := range r.notes.Remarks(s) {
 		text += r.paragraph("", "  ", r.styles.quiet, note)
 	}
+	if r.handlers.omitted {
+		text += r.paragraph("", "  ", r.styles.quiet, "A handler that may run at several points of a stage is listed only at the first; -v shows all.")
+	}
 	if titles := r.unlisted.String(); titles != "" {
 		text += r.paragraph("", "  ", r.styles.quiet, "In sync now, but provisional: "+titles)
 	}
