@@ -3,6 +3,7 @@ package reporttext
 import (
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -23,4 +24,14 @@ func IsRecipeHandler(e report.Event) bool {
 		return false
 	}
 	return e.Type == report.TypeHandler && !e.Playbook || e.Type == "" && strings.HasPrefix(e.Task, "handler ")
+}
+
+// Heading returns the name of the event's stage as it is shown to people. The stages that wait for a
+// result or a local file are reported in the stage of the facts, which JSON and saved plans depend on.
+func Heading(e report.Event) string {
+	standsForRest := e.ID == program.RestOfPlay || e.ID == program.RestOfHost
+	if e.Stage == "facts" && standsForRest && strings.HasPrefix(e.Task, "stages ") {
+		return "later stages"
+	}
+	return e.Stage
 }

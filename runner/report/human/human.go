@@ -105,6 +105,7 @@ func (r *Reporter) Report(e report.Event) {
 	if !complete || e.Kind == report.Skip && !r.options.Verbose || r.meet(e) {
 		return
 	}
+	e.Stage = reporttext.Heading(e)
 	text := ""
 	if e.Kind == report.Done || e.Kind == report.Task && e.Stage != r.live.reported {
 		text = r.flush()

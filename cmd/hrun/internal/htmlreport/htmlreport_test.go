@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/record"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -114,5 +115,23 @@ func TestSkippedTasksComeLast(t *testing.T) {
 			t.Fatalf("the section %s is missing or too early", heading)
 		}
 		rest = after
+	}
+}
+
+func TestCardOfWaitingStagesHasTheirHeading(t *testing.T) {
+	started := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
+	r := record.NewRecorder(started, nil, record.Policy{})
+	r.Report(report.Event{
+		Kind: report.Task, Time: started, Host: "web", Stage: "facts", ID: program.RestOfPlay, Task: "stages that need app", Result: report.Waiting,
+	})
+	r.End(started.Add(time.Minute), record.Ending{})
+	run, err := record.Assemble(record.Head{Started: started}, r.Take())
+	if err != nil {
+		t.Fatal(err)
+	}
+	var b strings.Builder
+	err = Write(&b, run)
+	if err != nil || !strings.Contains(b.String(), ">later stages · 1 host") {
+		t.Errorf("error %v, page:\n%s", err, &b)
 	}
 }

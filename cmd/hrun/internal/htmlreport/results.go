@@ -74,9 +74,10 @@ func sections(run *record.Run) (first, last []section) {
 		default:
 			continue
 		}
-		id := [3]string{e.Stage, e.Title(), label(e)}
+		stage := reporttext.Heading(e.Event)
+		id := [3]string{stage, e.Title(), label(e)}
 		if cards[id] == nil {
-			cards[id] = &card{Stage: e.Stage, Title: e.Title(), Label: label(e), Tone: toneOf(e), hosts: map[string]bool{}, byKey: map[string]*variant{}}
+			cards[id] = &card{Stage: stage, Title: e.Title(), Label: label(e), Tone: toneOf(e), hosts: map[string]bool{}, byKey: map[string]*variant{}}
 			in.Cards = append(in.Cards, cards[id])
 		}
 		if keys[e.Shared] == "" {
