@@ -43,14 +43,19 @@ var (
 
 // Secrets returns the parts of a text that are to be masked: its lines, and the words that look random.
 // It omits what would also hide ordinary output, such as a short word, a path or an address.
-func (e Evidence) Secrets(text string) (found []string) {
+func (e Evidence) Secrets(text string) []string { return e.secrets(text, false) }
+
+// SecretsOfFile is like Secrets, but a single line may be a setting too.
+func (e Evidence) SecretsOfFile(content string) []string { return e.secrets(content, true) }
+
+func (e Evidence) secrets(text string, isFile bool) (found []string) {
 	if e == NoEvidence || len(text) < Distinct {
 		return nil
 	}
 	all := lines(strings.TrimSpace(text))
 	for _, line := range all {
 		own := e
-		if len(all) > 1 { // it may be a file, most of whose settings are ordinary
+		if isFile || len(all) > 1 { // most settings of a file are ordinary
 			own, line = e.ofLine(line)
 		}
 		whole := own > Incidental && !own.isOrdinary(line)

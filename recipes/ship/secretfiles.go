@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -24,9 +25,9 @@ func (r rollout) concealSecretFiles(h *recipes.Host) {
 	}
 	tagSets := [][]string{h.Work[len(h.Work)-1].Tags()} // a run may select either the service or a file
 	for _, w := range h.Work {
-		secret, isSecret := w.Task.(file.Secret)
+		written, isSecret := w.Task.(file.Secret)
 		if isSecret && slices.ContainsFunc(w.Notify, r.owns) {
-			patterns = append(patterns, sh.Quote(secret.Path))
+			patterns = append(patterns, sh.Quote(written.Path))
 			tagSets = append(tagSets, w.Tags())
 		}
 	}
@@ -71,6 +72,7 @@ func concealEncoded(answers []recipes.Answer) (recipes.Resolved, error) {
 		for line := range strings.Lines(string(content)) {
 			lines = append(lines, strings.TrimSpace(line))
 		}
+		lines = append(lines, secret.Unlogged.SecretsOfFile(string(content))...) // a log may have a value without its name
 	}
 	return recipes.Resolved{Task: concealedLines{lines: func() []string { return lines }}}, answers[0].Err
 }

@@ -1,6 +1,7 @@
 package ship
 
 import (
+	"encoding/base64"
 	"os/exec"
 	"slices"
 	"testing"
@@ -42,8 +43,23 @@ func TestConcealedFilesMayHoldAnyBytes(t *testing.T) {
 	task := concealFiles(inventory.Host{}, "files", sh.Word(dir)+"/* "+sh.Word(dir)+"/missing/*")
 	printed := recipes.Must(exec.CommandContext(t.Context(), "sh", "-c", string(task.Source)).Output())
 	made := recipes.Must(task.Make([]recipes.Answer{{Printed: string(printed)}}))
-	got := made.Task.(program.Inferrer).InferredSecrets()
+	got := slices.Compact(made.Task.(program.Inferrer).InferredSecrets())
 	if len(made.Secrets) > 0 || !slices.Equal(got, want) {
 		t.Errorf("got %q and %d certain secrets, want only %q", got, len(made.Secrets), want)
+	}
+}
+
+func TestConcealedFilesHideTheValuesOfSettings(t *testing.T) {
+	const url, token = "postgres://shop:oldpassword@db/shop", "correct-horse"
+	for content, want := range map[string][]string{
+		"DATABASE_URL=" + url + "\n":                                {url},
+		"MODE=production\nDB=" + url + "\ntoken: \"" + token + "\"": {url, token},
+	} {
+		made := recipes.Must(concealEncoded([]recipes.Answer{{Printed: base64.StdEncoding.EncodeToString([]byte(content))}}))
+		got := made.Task.(program.Inferrer).InferredSecrets()
+		isShown := func(value string) bool { return !slices.Contains(got, value) }
+		if slices.ContainsFunc(want, isShown) || !isShown("production") {
+			t.Errorf("got %q, want %q and no ordinary word", got, want)
+		}
 	}
 }
