@@ -43,7 +43,7 @@ func (b *body) follow(call *ast.CallExpr, outer map[string]string) bool {
 	}
 	b.parts[callee] = true
 	inner, pointers := parametersOf(callee, call, outer)
-	own := declaredIn(callee)
+	own, cloned := declaredIn(callee), clonedIn(callee)
 	for n := range ast.Preorder(callee.Body) {
 		if call, ok := n.(*ast.CallExpr); ok {
 			followed := b.follow(call, inner)
@@ -54,7 +54,8 @@ func (b *body) follow(call *ast.CallExpr, outer map[string]string) bool {
 			switch {
 			case !own[root] && root != "" && root != "_":
 				b.targets = append(b.targets, target{p, w.addsUp, true})
-			case inner[root] != "" && (p.inside || p.holder != "" && pointers[root]):
+			case isElement(w.to) && cloned[root].IsValid() && cloned[root] < n.Pos():
+			case inner[root] != "" && (p.inside || hasIndex(w.to) || p.holder != "" && pointers[root]):
 				b.noteLocal(local{name: inner[root]})
 				b.targets = append(b.targets, target{p.renamed(root, inner[root]), w.addsUp, inner[root] == b.recipe})
 			}

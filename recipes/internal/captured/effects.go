@@ -102,6 +102,7 @@ func (f *File) readBodies() map[int]*body {
 		}
 		if function := f.functionOf(call.Args[1], around[1]); function != nil {
 			b := f.newBody(call, around)
+			b.copied = f.valueReceiverOf(call.Args[1])
 			b.read(function)
 			if _, isMethod := call.Args[1].(*ast.SelectorExpr); isMethod { // for what it does with its receiver
 				b.readCallee(&ast.CallExpr{Fun: call.Args[1]})
@@ -163,6 +164,7 @@ type body struct {
 	hosts        []string
 	recipe       string // the receiver, if it is part of a method Build on a pointer
 	recipeType   string
+	copied       string // the function's own receiver, if that is no pointer
 
 	targets   []target
 	locals    []local
@@ -212,6 +214,9 @@ func (b *body) read(f *ast.FuncLit) {
 	var calls []*ast.CallExpr // that get one of its own values, but no host
 	for n := range ast.Preorder(f.Body) {
 		for _, w := range writesOf(n) {
+			if isFieldOf(w.to, b.copied) {
+				continue
+			}
 			b.set(w.to, w.addsUp)
 			b.aliases = b.aliases || b.isAlias(w.to, f)
 		}
@@ -259,7 +264,11 @@ func (b *body) isSample(e ast.Expr) bool {
 
 func (b *body) isAlias(e ast.Expr, in *ast.FuncLit) bool {
 	_, plain := e.(*ast.Ident)
-	return !plain && b.own[rootOf(e)] && !isNew(valuesOf(rootOf(e), in))
+	values := valuesOf(rootOf(e), in)
+	if isElement(e) {
+		values = slices.DeleteFunc(values, isClone)
+	}
+	return !plain && b.own[rootOf(e)] && !isNew(values)
 }
 
 func (b *body) usesOwn(code ast.Node) bool { return usesAny(code, slices.Collect(maps.Keys(b.own))) }
