@@ -77,7 +77,10 @@ func TestHiddenReadOfAChangedFileFails(t *testing.T) {
 	for name, stages := range waysToHideARead() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			a := newArtifact(t, func(a *artifact, p *recipes.Play) error { return stages(a, p, os.DirFS(a.dir).(fs.ReadFileFS)) })
+			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+				a.hideInputs()
+				return stages(a, p, os.DirFS(a.dir).(fs.ReadFileFS))
+			})
 			a.write("script", "echo a b >out/app")
 			_, err := a.client.Apply(t.Context(), a)
 			if !strings.Contains(fmt.Sprint(err), "local file") {

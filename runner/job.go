@@ -20,7 +20,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/engine"
-	"github.com/hrun-dev/hrun/runner/internal/engine/firstreads"
+	"github.com/hrun-dev/hrun/runner/internal/engine/buildreads"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -46,7 +46,7 @@ type Job struct {
 	values   sync.Map          // see [program.PerJob]
 	book     planinput.Book    // of what they read, for a plan
 
-	firstReads *firstreads.Finder // nil for a preview
+	buildReads *buildreads.Finder // nil for a preview
 
 	delegates delegates // of its last check
 	arguments arguments
@@ -88,10 +88,10 @@ func (c *Client) job(ctx context.Context, preview bool, rs []recipes.Recipe) (*J
 	defer j.warnOfNewCAs()
 	defer j.cleanups.Run()
 	if !preview {
-		j.firstReads = &firstreads.Finder{}
+		j.buildReads = &buildreads.Finder{}
 	}
 	for again := true; again; {
-		again = j.firstReads.Observe(0, func() { _, err = j.build(ctx, nil) })
+		again = j.buildReads.Observe(0, func() { _, err = j.build(ctx, nil) })
 		if err != nil {
 			return nil, q.abort(err)
 		}
@@ -310,7 +310,7 @@ func (j *Job) run(ctx context.Context, pass jobPass, out report.Reporter) (Resul
 		out.Report(e)
 	}))
 	engine.Leftovers = j.leftovers(ctx, engine.HostRecord)
-	engine.FirstReads = j.firstReads
+	engine.BuildReads = j.buildReads
 	engine.Moved = j.book.Applied().Moved
 	j.delegates.byChange.Clear()
 	engine.Delegated = j.delegates.add
@@ -348,7 +348,7 @@ func (j *Job) build(ctx context.Context, known recipes.Facts) (play *recipes.Pla
 		b.LocalChanges = known[program.PastHost][program.LocalChangesFact]
 		b.AuditsParameters = b.AuditsParameters || !j.request.options.CommandLine
 		b.Order = j.order
-		b.Watcher = j.firstReads
+		b.Watcher = j.buildReads
 	})
 	play, err = j.request.options.Filter.Build(building, known, j.request.inventory(ctx), j.request.playSecrets(ctx), j.recipes...)
 	if err == nil {

@@ -2,7 +2,6 @@ package runner_test
 
 import (
 	"os"
-	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/recipes"
@@ -55,7 +54,10 @@ func sendThroughMap(a *artifact, p *recipes.Play) error {
 func TestAfterThatAddsWorkThroughAKeptHostFailsForAnOldFile(t *testing.T) {
 	t.Parallel()
 	for _, stages := range []func(*artifact, *recipes.Play) error{sendThroughField, sendThroughMap} {
-		a := newArtifact(t, stages)
+		a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+			a.hideInputs()
+			return stages(a, p)
+		})
 		a.write("dist/app", "old")
 		a.expectStale(a.client.Apply(t.Context(), a))
 		a.expectShipped(a.client.Apply(t.Context(), a))
@@ -86,7 +88,7 @@ func TestAfterThatOnlyReportsIsCalledOnce(t *testing.T) {
 	}
 }
 
-func TestAfterThatPassesAnOldFileToUnknownCodeWarns(t *testing.T) {
+func TestAfterThatPassesAnOldFileToUnknownCodeFails(t *testing.T) {
 	t.Parallel()
 	book := notebook{func(string) {}}
 	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
@@ -100,8 +102,5 @@ func TestAfterThatPassesAnOldFileToUnknownCodeWarns(t *testing.T) {
 		})
 	})
 	a.write("dist/app", "old")
-	result, err := a.client.Apply(t.Context(), a)
-	if err != nil || !strings.Contains(strings.Join(result.Warnings, ""), "as it was before a change") {
-		t.Errorf("the warnings are %q; error: %v", result.Warnings, err)
-	}
+	_ = a.expectError("dist/app as it was before the run changed it")
 }

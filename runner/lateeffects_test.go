@@ -111,6 +111,7 @@ type singleRelease struct {
 }
 
 func (r *singleRelease) Build(p *recipes.Play) error {
+	r.hideInputs()
 	r.locally(p, "build", r.compile(""))
 	app := file.Content{Path: r.dir + "/out/app", Body: string(recipes.Must(os.ReadFile(r.dir + "/dist/app")))}
 	return r.onWeb(p, func(h *recipes.Host) {

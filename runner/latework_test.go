@@ -190,6 +190,7 @@ func TestOldLocalFileInLateWorkIsNotHidden(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+				a.hideInputs()
 				if c.before != nil {
 					p.AddError(a.onWeb(p, func(h *recipes.Host) { c.before(a, h) }))
 				}
@@ -212,6 +213,7 @@ type release struct {
 }
 
 func (r *release) Build(p *recipes.Play) error {
+	r.hideInputs()
 	r.locally(p, "build", r.compile(""))
 	r.app = r.content()
 	return r.onWeb(p, func(h *recipes.Host) {

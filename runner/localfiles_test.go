@@ -41,6 +41,10 @@ func newArtifact(t *testing.T, stages func(*artifact, *recipes.Play) error) *art
 
 func (a *artifact) Build(p *recipes.Play) error { return a.stages(a, p) }
 
+// hideInputs tests for a file, so that hrun cannot observe all that a build depends on. Otherwise the result of a
+// parallel test would depend on whether the trace is free. Package inputtest has the tests with an observation.
+func (a *artifact) hideInputs() { a.lacks("anything") }
+
 // text is also a script that ships itself.
 func (a *artifact) text() string { return "echo " + a.version + " >out/app" }
 

@@ -329,7 +329,7 @@ func TestEachCachedFileHasItsOwnPlaceAmongTheStages(t *testing.T) {
 	}
 }
 
-func TestCacheAfterADelegatedBuildWarns(t *testing.T) {
+func TestCacheAfterADelegatedBuildFails(t *testing.T) {
 	for name, delegate := range map[string]func(*recipes.Host, inventory.Host, tasks.Task){
 		"On":        func(h *recipes.Host, to inventory.Host, t tasks.Task) { h.Task(t).On(to) },
 		"Delegated": func(h *recipes.Host, to inventory.Host, t tasks.Task) { h.Do(recipes.Delegated{Host: to, Task: t}) },
@@ -343,7 +343,7 @@ func TestCacheAfterADelegatedBuildWarns(t *testing.T) {
 					h.Do(file.Content{Path: a.dir + "/out/app", Body: digestOf(value())})
 				})
 			}
-			a.expectSent(withoutSource(t), "old", "dist/app may be out of date")
+			a.expectStale(a.client.Apply(withoutSource(t), a))
 		})
 	}
 }
@@ -380,4 +380,35 @@ func TestCacheThatIsFilledOnceAResultIsKnownSucceeds(t *testing.T) {
 		return a.onWeb(p, func(h *recipes.Host) { h.Do(file.Content{Path: a.dir + "/out/app", Body: digestOf(value())}) })
 	}
 	a.expectSent(withoutSource(t), "new", "")
+}
+
+// optionalVersion has a build that its source does not show to precede the cache.
+type optionalVersion struct {
+	Dir, Version string
+	Delegates    bool
+}
+
+func (r *optionalVersion) Build(p *recipes.Play) error {
+	if !r.Delegates {
+		addVersionStage(p, r.Dir)
+	}
+	return p.On("web", recipes.RoleFunc(func(h *recipes.Host) error {
+		if r.Delegates {
+			h.Task(command.Run{Name: "build", Script: "printf new >VERSION", Directory: r.Dir}).On(recipes.ControlNode(p.Inventory))
+		}
+		if r.Version == "" {
+			r.Version = string(recipes.Must(os.ReadFile(r.Dir + "/VERSION")))
+		}
+		h.Do(file.Content{Path: r.Dir + "/out/app", Body: r.Version})
+		return nil
+	}))
+}
+
+func TestCacheAfterAConditionalOrDelegatedBuildFails(t *testing.T) {
+	for _, delegates := range []bool{false, true} {
+		a := withOldVersion(t)
+		a.expectStale(a.client.Apply(t.Context(), &optionalVersion{Dir: a.dir, Delegates: delegates}))
+		a.version = "new"
+		a.expectShipped(a.client.Apply(t.Context(), &optionalVersion{Dir: a.dir, Delegates: delegates}))
+	}
 }

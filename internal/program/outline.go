@@ -41,7 +41,7 @@ type Outline struct {
 	ReadPaths  func() []string           // of the local files that this source reads, as far as it names them
 	RoleFields map[string][]string       // the strings that a Go role has bound, by the names of their fields
 
-	Access fileaccess.Kind // of earlier builds, unless HasSource; it counts for ListsFiles and ListsDirectories
+	Access fileaccess.Kind // as observed in earlier builds; it counts for ListsFiles and ListsDirectories
 
 	Timeline Timeline
 	Callers  map[Caller]bool // that have added a stage, or a Go role's task in YAML

@@ -57,12 +57,16 @@ func (o *Observer) start(w io.Writer) {
 }
 
 func kindIn(recorded []byte) Kind {
-	hasAny := func(names ...string) bool {
+	return kindBy(func(names ...string) bool {
 		return slices.ContainsFunc(names, func(name string) bool {
 			withLength := append([]byte{byte(len(name))}, name...)
 			return bytes.Contains(recorded, withLength)
 		})
-	}
+	})
+}
+
+// kindBy takes a test for the functions that have been called.
+func kindBy(hasAny func(functions ...string) bool) Kind {
 	switch {
 	case hasAny("os.ReadDir", "os.(*File).ReadDir", "os.(*File).Readdir", "os.(*File).Readdirnames",
 		"io/fs.Glob", "io/fs.WalkDir", "path/filepath.Glob", "path/filepath.Walk", "path/filepath.WalkDir"):

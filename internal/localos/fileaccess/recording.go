@@ -15,18 +15,36 @@ import (
 // markCategory is that of the log events of [Recording.Mark].
 const markCategory = "hrun"
 
-// Open is an attempt to open a file or a directory, or to start a program.
-type Open struct {
+// Call is a system call that may give a program data from outside it. The further calls for an open file do not count.
+type Call struct {
+	Action  Action
 	Stack   []xtrace.StackFrame // the innermost call first
 	Mark    int                 // the latest before it
-	Program bool
+	Foreign bool                // it is an open by a goroutine that has no mark
+}
+
+// Action is what a [Call] does.
+type Action int
+
+const (
+	Other  Action = iota // such as a test for a file, or a connection
+	Opens                // a file or a directory, or tries to
+	Starts               // a program
+)
+
+// Kind says what the call is part of.
+func (c Call) Kind() Kind { return kindBy(c.within) }
+
+// within reports whether its stack has one of some functions.
+func (c Call) within(functions ...string) bool {
+	return slices.ContainsFunc(c.Stack, func(f xtrace.StackFrame) bool { return slices.Contains(functions, f.Func) })
 }
 
 // Recording is a trace in progress.
 type Recording struct {
 	pipe  *io.PipeWriter
 	done  chan struct{}
-	opens []Open
+	calls []Call
 	err   error
 }
 
@@ -40,26 +58,26 @@ func (o *Observer) Record() *Recording {
 	r := &Recording{pipe: to, done: make(chan struct{})}
 	go func() {
 		defer close(r.done)
-		r.opens, r.err = opensIn(from)
+		r.calls, r.err = callsIn(from)
 		_, _ = io.Copy(io.Discard, from) // the runtime waits for its writer
 	}()
 	return r
 }
 
-// Mark records the opens of the calling goroutine from now on, and of those that it starts.
+// Mark records the calls of the calling goroutine from now on, and of those that it starts.
 func (r *Recording) Mark(mark int) {
 	trace.Log(context.Background(), markCategory, strconv.Itoa(mark))
 }
 
-// Stop returns the opens in their order. It fails if the trace is in the format of a later release of Go.
-func (r *Recording) Stop() ([]Open, error) {
+// Stop returns the calls in their order. It fails if the trace is in the format of a later release of Go.
+func (r *Recording) Stop() ([]Call, error) {
 	trace.Stop()
 	_ = r.pipe.Close() // never fails
 	<-r.done
-	return r.opens, r.err
+	return r.calls, r.err
 }
 
-func opensIn(recorded io.Reader) (opens []Open, err error) {
+func callsIn(recorded io.Reader) (calls []Call, err error) {
 	defer func() {
 		if problem := recover(); problem != nil { // the parser panics at events that it does not expect
 			err = fmt.Errorf("cannot read the execution trace: %v", problem)
@@ -75,17 +93,16 @@ func opensIn(recorded io.Reader) (opens []Open, err error) {
 		case e.Kind() == xtrace.EventLog && e.Log().Category == markCategory:
 			followed[e.Goroutine()] = true
 			mark, err = strconv.Atoi(e.Log().Message)
-		case !followed[e.Goroutine()]:
 		case goes(e, xtrace.GoNotExist, xtrace.GoRunnable):
-			followed[e.StateTransition().Resource.Goroutine()] = true
+			followed[e.StateTransition().Resource.Goroutine()] = followed[e.Goroutine()]
 		case goes(e, xtrace.GoRunning, xtrace.GoSyscall):
-			opens = appendOpen(opens, slices.Collect(e.Stack().Frames()), mark)
+			calls = appendCall(calls, Call{Stack: slices.Collect(e.Stack().Frames()), Mark: mark, Foreign: !followed[e.Goroutine()]})
 		}
 	}
 	if !errors.Is(err, io.EOF) {
 		return nil, fmt.Errorf("cannot read the execution trace: %w", err)
 	}
-	return opens, nil
+	return calls, nil
 }
 
 // goes reports whether an event takes a goroutine from one state to another.
@@ -97,15 +114,17 @@ func goes(e xtrace.Event, from, to xtrace.GoState) bool {
 	return before == from && after == to
 }
 
-// appendOpen ignores any other system call.
-func appendOpen(opens []Open, stack []xtrace.StackFrame, mark int) []Open {
-	for _, frame := range stack {
-		switch frame.Func {
-		case "syscall.Open", "syscall.Openat", "internal/syscall/unix.Openat":
-			return append(opens, Open{Stack: stack, Mark: mark})
-		case "syscall.forkExec":
-			return append(opens, Open{Stack: stack, Mark: mark, Program: true})
-		}
+// appendCall fills in the action, and leaves out what is no [Call].
+func appendCall(calls []Call, c Call) []Call {
+	switch {
+	case c.within("syscall.Open", "syscall.Openat", "internal/syscall/unix.Openat"):
+		c.Action = Opens
+	case c.Foreign:
+		return calls
+	case c.within("syscall.forkExec"):
+		c.Action = Starts
+	case c.within("os.ReadFile", "os.newFile", "os.(*File).Read", "os.(*File).Write", "os.(*File).Close", "os.Getwd", "crypto/internal/sysrand.Read"):
+		return calls
 	}
-	return opens
+	return append(calls, c)
 }

@@ -12,9 +12,9 @@ import (
 	xtrace "golang.org/x/exp/trace"
 )
 
-func TestRecordingHasTheOpensAfterAMark(t *testing.T) {
+func TestRecordingHasTheCallsAfterAMark(t *testing.T) {
 	dir := t.TempDir()
-	open := func() { _, _ = os.ReadFile(dir + "/missing") }
+	open := func() { _, _ = os.ReadFile("recording_test.go") }
 	root, err := os.OpenRoot(dir)
 	if err != nil {
 		t.Fatal(err)
@@ -43,23 +43,30 @@ func TestRecordingHasTheOpensAfterAMark(t *testing.T) {
 	_, _ = os.Stat(dir)
 	r.Mark(4)
 	_ = exec.Command("true").Run()
-	opens, err := r.Stop()
+	calls, err := r.Stop()
 
 	var got []string
-	for _, o := range opens {
-		inTest := slices.ContainsFunc(o.Stack, func(f xtrace.StackFrame) bool { return strings.HasSuffix(f.File, "/recording_test.go") })
-		if inTest && (o.Mark < 4 || o.Program) { // package exec also opens the null device
-			got = append(got, fmt.Sprint(o.Mark, o.Program))
+	foreign := 0
+	for _, c := range calls {
+		inTest := slices.ContainsFunc(c.Stack, func(f xtrace.StackFrame) bool { return strings.HasSuffix(f.File, "/recording_test.go") })
+		switch {
+		case inTest && c.Foreign:
+			foreign++
+		case inTest && (c.Mark < 4 || c.Action == Starts): // package exec also looks for the program
+			got = append(got, fmt.Sprint(c.Mark, " ", []string{Other: "other", Opens: "opens", Starts: "starts"}[c.Action]))
 		}
 	}
-	got = slices.CompactFunc(got, func(a, b string) bool { return a == b && a == "4 true" })
-	if want := []string{"1 false", "2 false", "3 false", "4 true"}; err != nil || !slices.Equal(got, want) {
+	if foreign != 2 {
+		t.Errorf("%d opens by goroutines without a mark", foreign)
+	}
+	got = slices.CompactFunc(got, func(a, b string) bool { return a == b && a == "4 starts" })
+	if want := []string{"1 opens", "2 opens", "3 opens", "3 other", "4 starts"}; err != nil || !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q; error: %v", got, want, err)
 	}
 }
 
 func TestTraceOfALaterRelease(t *testing.T) {
-	_, err := opensIn(strings.NewReader("go 1.99 trace\x00\x00\x00"))
+	_, err := callsIn(strings.NewReader("go 1.99 trace\x00\x00\x00"))
 	if !strings.Contains(fmt.Sprint(err), "cannot read the execution trace") {
 		t.Errorf("error: %v", err)
 	}

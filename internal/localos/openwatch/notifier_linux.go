@@ -47,7 +47,7 @@ func (n *notifier) stop(marks []mark) []Read {
 	events := make([]byte, n.queued()) // others may go on opening files
 	fd, dirs := n.fd, n.dirs
 	*n = notifier{}
-	defer func() { go unix.Close(fd) }() // the kernel takes tens of milliseconds
+	defer func() { go release(fd) }()
 	if len(events) == 0 {
 		return nil
 	}
@@ -58,8 +58,11 @@ func (n *notifier) stop(marks []mark) []Read {
 	return readsIn(events[:size], dirs, marks)
 }
 
+// release takes the kernel tens of milliseconds.
+func release(fd int) { _ = unix.Close(fd) } // nothing was written
+
 func readsIn(events []byte, dirs map[int32]string, marks []mark) (all []Read) {
-	latest := 0
+	latest, openedAt := 0, map[string]int{}
 	for at := 0; at < len(events); {
 		for len(marks) > 0 && marks[0].queued <= at {
 			latest, marks = marks[0].value, marks[1:]
@@ -71,8 +74,13 @@ func readsIn(events []byte, dirs map[int32]string, marks []mark) (all []Read) {
 		}
 		name := bytes.TrimRight(events[at+size:][:e.Len], "\x00")
 		at += size + int(e.Len)
+		path := filepath.Join(dirs[e.Wd], string(name))
+		if _, isOpen := openedAt[path]; !isOpen {
+			openedAt[path] = latest
+		}
 		if e.Mask == unix.IN_CLOSE_NOWRITE {
-			all = append(all, Read{filepath.Join(dirs[e.Wd], string(name)), latest})
+			all = append(all, Read{path, openedAt[path]})
+			delete(openedAt, path)
 		}
 	}
 	return all

@@ -19,7 +19,7 @@ const maxDirs = 1000
 // Read says that a file has been opened only for reading, and closed again.
 type Read struct {
 	Path string // without symbolic links
-	Mark int    // the latest before it
+	Mark int    // the latest before it was opened
 }
 
 // mark is a call of [Watch.Mark].

@@ -110,3 +110,19 @@ func TestZeroWatchFindsNothing(t *testing.T) {
 		t.Errorf("got %v", got)
 	}
 }
+
+func TestReadHasTheMarkBeforeItsOpen(t *testing.T) {
+	dir := tree(t)
+	var w Watch
+	w.Add(dir + "/out")
+	w.Mark(1)
+	f, err := os.Open(dir + "/out/a file")
+	must(t, err)
+	w.Mark(2)
+	must(t, f.Close())
+	read(t, dir+"/out/a file")
+	want := []Read{{dir + "/out/a file", 1}, {dir + "/out/a file", 2}}
+	if got := w.Stop(); !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}

@@ -56,7 +56,7 @@ type builder struct {
 	standing        standing
 	caches          caches
 	observed        observedCaches
-	readFiles       readFiles
+	inputs          inputs
 	made            madeFiles
 	sideBuilt       bool // the running build is not the latest
 	writeBacks      writeBacks
@@ -77,7 +77,6 @@ func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *build
 	b := &builder{run: r, plainBuild: build, facts: recipes.Facts{}, answers: map[any]any{}, awaited: map[string]string{}, postponed: map[[2]string]bool{}}
 	b.writeBacks.found = map[string]localWrite{}
 	b.restores = newRestores()
-	b.readFiles = readFiles{}
 	b.observed.files = map[string]*heldFile{}
 	b.made = newMadeFiles()
 	return b
@@ -88,7 +87,7 @@ func (b *builder) build(known recipes.Facts) (play *recipes.Play, err error) {
 		b.lookForCaches(func() { play, err = b.countReads(known) })
 	})
 	if err == nil {
-		program.OutlineOf(play.Context()).Access = b.access.unseen
+		program.OutlineOf(play.Context()).Access = max(b.access.unseen, b.run.engine.BuildReads.Access())
 	}
 	return play, err
 }
@@ -111,6 +110,9 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 	}
 	if err == nil {
 		play, err = b.observe(ctx, play)
+	}
+	if err == nil {
+		play, err = b.surveyInputs(ctx, play)
 	}
 	var reads bool
 	if err == nil {

@@ -67,6 +67,7 @@ func (c *comparison) checkCaches() (users []stepid.Step) {
 
 func (c *comparison) checkCachedSteps(all []cachedfile.Cache, steps []stepid.Step) {
 	for _, cache := range all {
+		cache.StagesBefore = c.run.engine.BuildReads.StagesBefore(cache)
 		for _, s := range steps {
 			if !cache.Reaches(s.Line) {
 				continue

@@ -15,7 +15,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program/planinput"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/runner/internal/engine/firstreads"
+	"github.com/hrun-dev/hrun/runner/internal/engine/buildreads"
 	"github.com/hrun-dev/hrun/runner/internal/event"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/schedule"
@@ -44,7 +44,7 @@ type Engine struct {
 
 	HostRecord *hostrecord.Options // see [converge.Config]
 	Leftovers  *Leftovers          // may be nil; needs HostRecord
-	FirstReads *firstreads.Finder  // may be nil; it must be the [program.Watcher] of the builds
+	BuildReads *buildreads.Finder  // may be nil; it must be the [program.Watcher] of the builds
 
 	Check   bool
 	Forks   int

@@ -21,6 +21,7 @@ type madeFiles struct {
 	since  time.Time
 	makers map[string]bool // the hosts with a local change; true if one only works for others
 	values stepid.Values   // of later steps, which a new build has changed
+	late   bool            // the late work has come from a new build, although no step was known to differ
 	lacked bool            // the recipe has waited for a missing file, so there are no old values
 }
 
@@ -34,6 +35,7 @@ func (c *comparison) stopAfterFailedMakers(ctx context.Context) {
 	c.made.lacked = c.made.lacked || awaitsFile(c.last)
 	if c.outdated {
 		c.made.values = c.made.values.With(c.later)
+		c.made.late = c.made.late || len(c.later) == 0 && !c.inputs.same()
 	}
 	if c.run.fleet.Check() || c.run.engine.share != nil || !c.makersFailed() || !c.usesMadeFiles(ctx) {
 		return
@@ -68,10 +70,9 @@ func (c *comparison) usesMadeFiles(ctx context.Context) bool {
 	if awaitsFile(c.last) {
 		return true
 	}
-	renewsLateWork := c.outdated && len(c.later) == 0
 	hasFile := func(s stepid.Step) bool {
 		task, _ := s.FileUse.Task.(tasks.Task)
-		return localuse.WrittenSince(task, c.made.since) || c.made.lacked && maySend(s, true) || renewsLateWork && s.Late
+		return localuse.WrittenSince(task, c.made.since) || c.made.lacked && maySend(s, true) || c.made.late && s.Late
 	}
 	for at := c.at + 1; at < len(c.done); at++ {
 		if slices.ContainsFunc(c.ofWorkingHosts(stepsOf(c.last, at)), hasFile) {

@@ -63,6 +63,7 @@ func (l *lateCheck) verify(ctx context.Context) error {
 	if l.reads && l.skipped {
 		l.takeBaseline()
 	}
+	l.reportIdle()
 	l.reportUntestable()
 	l.refuseUnrepeatedReads()
 	added, gone := l.differ(l.late.changed, l.suspect)

@@ -12,23 +12,32 @@ import (
 )
 
 // A function of After or a deferred task may use a file only for its real result, so a new build looks the same.
-// The later stages come from a new build anyway if the source or a trace shows that they ask for the new file, and nothing
+// The later stages come from a new build anyway if the source or an observation shows that they ask for the new file, and nothing
 // ties them to the running build. Otherwise [lateCheck] tests them once they have run.
 
 // renewsLateWork reports whether to replace the later stages, although no step of theirs is known to differ.
 func (c *comparison) renewsLateWork() bool {
-	keepsValues := c.standing.chose || c.renewed.chose || len(c.rewritten) > 0 || c.late.counted != nil
-	if keepsValues || len(c.inputWrites()) == 0 || !program.OutlineOf(c.last.Context()).Hides() {
+	if c.keepsOldValues() || len(c.inputWrites()) == 0 || !program.OutlineOf(c.last.Context()).Hides() {
 		return false
 	}
-	if !program.OutlineOf(c.last.Context()).HasSource() {
-		return c.repeatsStagesRun() && c.wantsNewWithoutSource()
+	switch {
+	case !c.repeatsStagesRun():
+		return false
+	case c.inputs.sameBefore(c.at) && !c.inputs.same() && c.hasOnlyPlainLateWork():
+		return true
+	case !program.OutlineOf(c.last.Context()).HasSource():
+		return c.hasOnlyPlainLateWork() && !c.usesFilesBefore(c.last, c.at)
 	}
-	return c.repeatsStagesRun() && c.wantedVersion() == stepid.NewVersion
+	return c.wantedVersion() == stepid.NewVersion
 }
 
-// wantsNewWithoutSource stands in for [comparison.wantedVersion].
-func (c *comparison) wantsNewWithoutSource() bool {
+// keepsOldValues reports whether the recipe has chosen its tasks by a changed file, or has rewritten one from its content.
+func (c *comparison) keepsOldValues() bool {
+	return c.standing.chose || c.renewed != nil && c.renewed.chose || len(c.rewritten) > 0 || c.late.counted != nil
+}
+
+// hasOnlyPlainLateWork reports whether late work follows, and none of it may be meant to have an old file.
+func (c *comparison) hasOnlyPlainLateWork() bool {
 	cleansUp := func(fn *program.AfterFunc) bool { return fn.CleansUp }
 	hasLateWork := false
 	for at := c.at + 1; at < len(c.done); at++ {
@@ -39,7 +48,7 @@ func (c *comparison) wantsNewWithoutSource() bool {
 		}
 		hasLateWork = hasLateWork || len(late) > 0
 	}
-	return hasLateWork && !c.usesFilesBefore(c.last, c.at)
+	return hasLateWork
 }
 
 // gainsLateStage reports whether the new files add a stage that has only late work, and so no step to compare.

@@ -9,10 +9,10 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/cachedfile"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
-	"github.com/hrun-dev/hrun/runner/internal/engine/firstreads"
+	"github.com/hrun-dev/hrun/runner/internal/engine/buildreads"
 )
 
-// observedCaches follows the caches that the source does not show; see package firstreads. Any step may use them.
+// observedCaches follows the caches that the source does not show; see package buildreads. Any step may use them.
 //
 // Invariant: the run fails at its end if a step follows the change of such a file, and the recipe reads the
 // file after it has added that stage. If the file is unknown, the run at least warns.
@@ -32,11 +32,11 @@ func (b *builder) lookForCaches(build func()) {
 		build()
 		return
 	}
-	b.observed.due = b.run.engine.FirstReads.Observe(len(b.done), build)
+	b.observed.due = b.run.engine.BuildReads.Observe(len(b.done), build)
 }
 
-func (b *builder) observedCaches() []firstreads.Cache {
-	return b.run.engine.FirstReads.Caches(program.OutlineOf(b.last.Context()).Caches)
+func (b *builder) observedCaches() []buildreads.Cache {
+	return b.run.engine.BuildReads.Caches(program.OutlineOf(b.last.Context()).Caches)
 }
 
 // watchObservedCaches precedes a stage.
@@ -58,7 +58,7 @@ func (c *comparison) checkObservedCaches(users []stepid.Step) {
 	if !c.caches.written {
 		return
 	}
-	finder, changed := c.run.engine.FirstReads, false
+	finder, changed := c.run.engine.BuildReads, false
 	for _, f := range c.observed.files {
 		if f.changedAt == 0 && f.Outdated() {
 			f.changedAt = c.at + 1
@@ -79,7 +79,7 @@ func (c *comparison) checkObservedCaches(users []stepid.Step) {
 	}
 }
 
-func (c *comparison) checkObservedCache(cache firstreads.Cache, users []stepid.Step) {
+func (c *comparison) checkObservedCache(cache buildreads.Cache, users []stepid.Step) {
 	var changed, stale []string
 	for path, stagesBefore := range cache.Files {
 		f := c.observed.files[path]

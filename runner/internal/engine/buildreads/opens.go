@@ -1,12 +1,17 @@
-package firstreads
+package buildreads
 
-import "github.com/hrun-dev/hrun/internal/localos/openwatch"
+import (
+	"github.com/hrun-dev/hrun/internal/localos/fileaccess"
+	"github.com/hrun-dev/hrun/internal/localos/openwatch"
+)
 
 // opens is what one build has done.
 type opens struct {
 	byStack counts[stack] // nil if the build could not be traced
 	byPath  counts[string]
 	watch   *openwatch.Watch
+	calls   []fileaccess.Call
+	access  fileaccess.Kind // see [Finder.Access]
 }
 
 // exceeds reports whether the build has opened more than another, and so may have filled a cache.

@@ -1,16 +1,18 @@
-// Package firstreads finds the files that a recipe reads in one build and then keeps, as with sync.OnceValue. It
-// needs no source, and works for any package.
+// Package buildreads finds the local files that a recipe's build reads. It needs no source, and works for any package.
 //
-// From the first work for this machine to the end of a build, Go's execution trace shows which code opens files,
-// and inotify shows which files are read. What the next build does not read again is in a cache.
-package firstreads
+// Go's execution trace shows which code opens files, and inotify shows which files are read. What one build reads
+// after its first work for this machine, and the next does not, is in a [Cache], as with sync.OnceValue. What
+// each build reads is its [Inputs].
+package buildreads
 
 import (
 	"context"
 	"maps"
+	"slices"
 	"sync"
 
 	"github.com/hrun-dev/hrun/internal/localos/fileaccess"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/cachedfile"
 	"github.com/hrun-dev/hrun/tasks"
@@ -25,6 +27,7 @@ type Finder struct {
 	first    *opens // of a build that the next has to repeat; may be nil
 	usual    opens  // of the last such repetition, which has filled no cache
 	caches   []*cache
+	access   fileaccess.Kind
 	err      error
 }
 
@@ -39,8 +42,12 @@ func (f *Finder) Observe(stagesRun int, build func()) (again bool) {
 	}
 	first := f.first
 	f.first = nil
-	switch now := f.record(stagesRun, build); {
-	case now == nil:
+	now := f.record(f.newRecording(stagesRun), build)
+	if now == nil {
+		return false
+	}
+	f.access = max(f.access, now.access)
+	switch {
 	case first != nil:
 		f.usual = *now
 		if c := newCache(first, now); c != nil {
@@ -54,7 +61,7 @@ func (f *Finder) Observe(stagesRun int, build func()) (again bool) {
 
 // Recheck runs a build after the file of a cache has changed, and forgets what that reads again.
 func (f *Finder) Recheck(build func()) {
-	now := f.record(0, build)
+	now := f.record(f.newRecording(0), build)
 	if now == nil {
 		return
 	}
@@ -72,6 +79,30 @@ func (f *Finder) Caches(inSource func() []cachedfile.Cache) (all []Cache) {
 		all = append(all, c.describe(inSource()))
 	}
 	return all
+}
+
+// StagesBefore corrects [cachedfile.Cache.StagesBefore], since the source does not show which stages a build adds.
+func (f *Finder) StagesBefore(inSource cachedfile.Cache) int {
+	if f == nil || !inSource.Complete || len(inSource.Paths) == 0 {
+		return inSource.StagesBefore
+	}
+	observed := make([]int, len(inSource.Paths))
+	for i, name := range inSource.Paths {
+		for _, c := range f.caches {
+			if c.certain {
+				observed[i] = max(observed[i], c.files[paths.Real(name)].stagesBefore)
+			}
+		}
+	}
+	return max(inSource.StagesBefore, slices.Min(observed))
+}
+
+// Access returns the most that the program's own code has done with files, after a build had work for this machine.
+func (f *Finder) Access() fileaccess.Kind {
+	if f == nil {
+		return fileaccess.None
+	}
+	return f.access
 }
 
 // Err says why the trace of some build could not be read, or is nil.
@@ -103,9 +134,12 @@ func (f *Finder) whileRecording(note func(*recording)) {
 	}
 }
 
-// record returns nil if the build has no further work for this machine.
-func (f *Finder) record(stagesRun int, build func()) (found *opens) {
-	r := &recording{observer: &f.observer, stagesRun: stagesRun, scanned: map[string]bool{}}
+func (f *Finder) newRecording(stagesRun int) *recording {
+	return &recording{observer: &f.observer, stagesRun: stagesRun, scanned: map[string]bool{}}
+}
+
+// record returns nil if the recording has not started, since the build has no further work for this machine.
+func (f *Finder) record(r *recording, build func()) (found *opens) {
 	f.setRecording(r)
 	defer func() { // a build may panic
 		f.setRecording(nil)

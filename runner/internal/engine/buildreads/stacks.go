@@ -1,4 +1,4 @@
-package firstreads
+package buildreads
 
 import (
 	"fmt"
@@ -23,19 +23,40 @@ type stack struct {
 
 func (s stack) isUsers() bool { return s.line != "" }
 
-func (m modules) countByStack(all []fileaccess.Open) counts[stack] {
+func (m modules) countByStack(all []fileaccess.Call) counts[stack] {
 	found := counts[stack]{}
-	for _, o := range all {
-		frames := withinBuild(o.Stack)
-		caller := slices.IndexFunc(frames, func(f xtrace.StackFrame) bool { return m.has(f.Func) })
-		if caller < 0 || isIrrelevant(frames[:caller+1]) {
+	for _, c := range all {
+		frames, caller := m.callerOf(c)
+		if caller < 0 || c.Action == fileaccess.Other {
 			continue
 		}
-		s := stack{calls: fmt.Sprint(frames), line: m.userLine(frames[caller:]), program: o.Program}
+		s := stack{calls: fmt.Sprint(frames), line: m.userLine(frames[caller:]), program: c.Action == fileaccess.Starts}
 		s.mayWrite = mayWrite(frames[:caller+1])
-		found.add(s, o.Mark)
+		found.add(s, c.Mark)
 	}
 	return found
+}
+
+// accessOfUser leaves out what the program asks hrun to read.
+func (m modules) accessOfUser(all []fileaccess.Call) (most fileaccess.Kind) {
+	for _, c := range all {
+		frames, caller := m.callerOf(c)
+		if caller >= 0 && !program.IsOwn(frames[caller].Func) {
+			most = max(most, c.Kind())
+		}
+	}
+	return most
+}
+
+// callerOf returns the frames within the build, and the index of the first that is not from Go's library. That
+// is -1 if the call is none of the build's, or is irrelevant.
+func (m modules) callerOf(c fileaccess.Call) (frames []xtrace.StackFrame, caller int) {
+	frames = withinBuild(c.Stack)
+	caller = slices.IndexFunc(frames, func(f xtrace.StackFrame) bool { return m.has(f.Func) })
+	if c.Foreign || isIrrelevant(frames[:caller+1]) {
+		return frames, -1
+	}
+	return frames, caller
 }
 
 // mayWrite takes the same frames as isIrrelevant. A trace does not have the flags of an open.

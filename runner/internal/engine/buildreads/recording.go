@@ -1,4 +1,4 @@
-package firstreads
+package buildreads
 
 import (
 	"path"
@@ -19,6 +19,7 @@ import (
 type recording struct {
 	observer  *fileaccess.Observer
 	stagesRun int // a cache gets their files as they are now
+	isSurvey  bool
 
 	started bool
 	trace   *fileaccess.Recording // nil if another one is running
@@ -45,7 +46,9 @@ func (r *recording) delegatedHere(stage int, t tasks.Task) {
 	r.start()
 	r.watchDirectoriesOf(t)
 	r.watch.Add(".")
-	r.mark(stage)
+	if !r.isSurvey { // a cache that follows the task expects its files
+		r.mark(stage + 1)
+	}
 }
 
 func (r *recording) start() {
@@ -91,7 +94,8 @@ func (r *recording) stop() (*opens, error) {
 	}
 	all, err := r.trace.Stop()
 	if err == nil {
-		found.byStack = programModules().countByStack(all)
+		m := programModules()
+		found.calls, found.byStack, found.access = all, m.countByStack(all), m.accessOfUser(all)
 	}
 	return found, err
 }

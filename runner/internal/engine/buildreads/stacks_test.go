@@ -1,4 +1,4 @@
-package firstreads
+package buildreads
 
 import (
 	"cmp"
@@ -32,7 +32,7 @@ func TestWhoseOpenItIs(t *testing.T) {
 			frames = append(frames, xtrace.StackFrame{Func: strings.Replace(function, "hrun/", program.Module, 1), File: file, Line: 1})
 		}
 		got := ignored
-		for s := range (modules{"main", "deploy"}).countByStack([]fileaccess.Open{{Stack: frames}}) {
+		for s := range (modules{"main", "deploy"}).countByStack([]fileaccess.Call{{Action: fileaccess.Opens, Stack: frames}}) {
 			got = cmp.Or(s.line, own)
 		}
 		if got != want {

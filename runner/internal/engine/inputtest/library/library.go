@@ -1,0 +1,22 @@
+// Package library has effects for the recipes of package inputtest, whose source then does not show them.
+package library
+
+import (
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks/file"
+)
+
+// Sender writes a file on a host.
+type Sender struct {
+	Host *recipes.Host
+	Path string
+}
+
+// Send adds the task.
+func (s Sender) Send(text string) { s.Host.Do(file.Content{Path: s.Path, Body: text}) }
+
+// Log collects lines.
+type Log struct{ Lines []string }
+
+// Record adds a line.
+func (l *Log) Record(line string) { l.Lines = append(l.Lines, line) }
