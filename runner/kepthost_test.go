@@ -2,6 +2,7 @@ package runner_test
 
 import (
 	"os"
+	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/recipes"
@@ -88,7 +89,7 @@ func TestAfterThatOnlyReportsIsCalledOnce(t *testing.T) {
 	}
 }
 
-func TestAfterThatPassesAnOldFileToUnknownCodeFails(t *testing.T) {
+func TestAfterThatPassesAnOldFileToUnknownCodeWarns(t *testing.T) {
 	t.Parallel()
 	book := notebook{func(string) {}}
 	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
@@ -102,5 +103,8 @@ func TestAfterThatPassesAnOldFileToUnknownCodeFails(t *testing.T) {
 		})
 	})
 	a.write("dist/app", "old")
-	_ = a.expectError("dist/app as it was before the run changed it")
+	result, err := a.client.Apply(t.Context(), a)
+	if err != nil || !strings.Contains(strings.Join(result.Warnings, ""), "as it was before a change") {
+		t.Errorf("the warnings are %q; error: %v", result.Warnings, err)
+	}
 }

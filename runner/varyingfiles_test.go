@@ -40,7 +40,6 @@ func TestOldFileBesideARandomValueFails(t *testing.T) {
 			})
 		},
 		"After in a later stage": func(a *artifact, p *recipes.Play) error {
-			a.hideInputs()
 			text := a.read("dist/app")
 			a.locally(p, "build", a.compile(""))
 			return a.onWeb(p, func(h *recipes.Host) { late(a, h, text) })

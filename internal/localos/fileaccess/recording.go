@@ -17,10 +17,9 @@ const markCategory = "hrun"
 
 // Call is a system call that may give a program data from outside it. The further calls for an open file do not count.
 type Call struct {
-	Action  Action
-	Stack   []xtrace.StackFrame // the innermost call first
-	Mark    int                 // the latest before it
-	Foreign bool                // it is an open by a goroutine that has no mark
+	Action Action
+	Stack  []xtrace.StackFrame // the innermost call first
+	Mark   int                 // the latest before it
 }
 
 // Action is what a [Call] does.
@@ -93,10 +92,11 @@ func callsIn(recorded io.Reader) (calls []Call, err error) {
 		case e.Kind() == xtrace.EventLog && e.Log().Category == markCategory:
 			followed[e.Goroutine()] = true
 			mark, err = strconv.Atoi(e.Log().Message)
+		case !followed[e.Goroutine()]:
 		case goes(e, xtrace.GoNotExist, xtrace.GoRunnable):
-			followed[e.StateTransition().Resource.Goroutine()] = followed[e.Goroutine()]
+			followed[e.StateTransition().Resource.Goroutine()] = true
 		case goes(e, xtrace.GoRunning, xtrace.GoSyscall):
-			calls = appendCall(calls, Call{Stack: slices.Collect(e.Stack().Frames()), Mark: mark, Foreign: !followed[e.Goroutine()]})
+			calls = appendCall(calls, Call{Stack: slices.Collect(e.Stack().Frames()), Mark: mark})
 		}
 	}
 	if !errors.Is(err, io.EOF) {
@@ -119,8 +119,6 @@ func appendCall(calls []Call, c Call) []Call {
 	switch {
 	case c.within("syscall.Open", "syscall.Openat", "internal/syscall/unix.Openat"):
 		c.Action = Opens
-	case c.Foreign:
-		return calls
 	case c.within("syscall.forkExec"):
 		c.Action = Starts
 	case c.within("os.ReadFile", "os.newFile", "os.(*File).Read", "os.(*File).Write", "os.(*File).Close", "os.Getwd", "crypto/internal/sysrand.Read"):

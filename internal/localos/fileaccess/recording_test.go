@@ -46,18 +46,11 @@ func TestRecordingHasTheCallsAfterAMark(t *testing.T) {
 	calls, err := r.Stop()
 
 	var got []string
-	foreign := 0
 	for _, c := range calls {
 		inTest := slices.ContainsFunc(c.Stack, func(f xtrace.StackFrame) bool { return strings.HasSuffix(f.File, "/recording_test.go") })
-		switch {
-		case inTest && c.Foreign:
-			foreign++
-		case inTest && (c.Mark < 4 || c.Action == Starts): // package exec also looks for the program
+		if inTest && (c.Mark < 4 || c.Action == Starts) { // package exec also looks for the program
 			got = append(got, fmt.Sprint(c.Mark, " ", []string{Other: "other", Opens: "opens", Starts: "starts"}[c.Action]))
 		}
-	}
-	if foreign != 2 {
-		t.Errorf("%d opens by goroutines without a mark", foreign)
 	}
 	got = slices.CompactFunc(got, func(a, b string) bool { return a == b && a == "4 starts" })
 	if want := []string{"1 opens", "2 opens", "3 opens", "3 other", "4 starts"}; err != nil || !slices.Equal(got, want) {

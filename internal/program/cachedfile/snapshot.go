@@ -2,7 +2,6 @@ package cachedfile
 
 import (
 	"os"
-	"slices"
 
 	"github.com/hrun-dev/hrun/internal/localos/filestamp"
 )
@@ -26,29 +25,6 @@ func SnapshotOf(paths []string) Snapshot {
 		}
 	}
 	return s
-}
-
-// Paths returns all of them.
-func (s Snapshot) Paths() map[string]bool {
-	all := map[string]bool{}
-	for path := range s {
-		all[path] = true
-	}
-	return all
-}
-
-// Changed returns the paths that are known to have other content, in order. A cleanup does not count.
-func (s Snapshot) Changed() (paths []string) {
-	for path, old := range s {
-		if old.stamp.Current() {
-			continue
-		}
-		if now := ContentOf(path); now.Known() && now != old.content {
-			paths = append(paths, path)
-		}
-	}
-	slices.Sort(paths)
-	return paths
 }
 
 // Unchanged returns the paths that are known to have the same content, or that are still missing.

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-func TestSnapshot(t *testing.T) {
+func TestSnapshotUnchanged(t *testing.T) {
 	t.Chdir(t.TempDir())
 	write := func(files map[string]string) {
 		for name, text := range files {
@@ -32,8 +32,5 @@ func TestSnapshot(t *testing.T) {
 	got, want := slices.Sorted(maps.Keys(s.Unchanged())), []string{"kept", "large", "missing", "rewritten"}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
-	}
-	if got, want := s.Changed(), []string{"created", "edited"}; !slices.Equal(got, want) {
-		t.Errorf("the changed files are %q, want %q", got, want)
 	}
 }

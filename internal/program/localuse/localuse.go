@@ -31,6 +31,12 @@ func MayWrite(t tasks.Task) bool {
 	return !isScript || footprint.MayWrite(script)
 }
 
+// MakesFiles is like MayWrite, but false for any task that is not known to write files or to run a script.
+func MakesFiles(t tasks.Task) bool {
+	_, _, isScript := scriptOf(t)
+	return isScript && MayWrite(t) || WritesWholeFiles(t)
+}
+
 // scriptOf returns the script of a command, and the directory that it starts in. That is empty if it is not known.
 func scriptOf(t tasks.Task) (dir, script string, ok bool) {
 	switch t := t.(type) {

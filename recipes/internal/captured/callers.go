@@ -49,6 +49,7 @@ func (f *File) Through(fn Function, line int, running []int) Function {
 	fn.FillsKept = fn.FillsKept || outer.FillsKept
 	fn.Collects = fn.Collects || len(b.parts) > 0 && outer.Collects
 	fn.Idle = fn.Idle && outer.Idle
+	fn.MayKeepHost = fn.Idle && (fn.MayKeepHost || helper.callsBack && b.passesHolder())
 	fn.None = fn.None && outer.None
 	fn.reset = fn.reset || len(build.calls) > 0 || f.resets(b.build, build) || slices.ContainsFunc(slices.Concat(b.targets, helper.targets), build.resets)
 	late := cmp.Or(outer.Late, outer.LateField)

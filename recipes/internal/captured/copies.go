@@ -9,28 +9,61 @@ import (
 // A function may alter its own copy of a value without any effect. Copies are shallow, so only their
 // direct fields and elements count.
 
-// valueReceiverOf returns the name of the receiver, if an expression names a method that gets a copy of it.
-func (f *File) valueReceiverOf(e ast.Expr) string {
+// copiedFields returns the fields of the receiver, if an expression names a method that gets a
+// copy of it. An embedded struct may be behind a pointer, so its fields do not count.
+func (f *File) copiedFields(e ast.Expr) (fields []place) {
 	_, isMethod := e.(*ast.SelectorExpr)
 	if !isMethod || f.declarationOf(e) == nil {
-		return ""
+		return nil
 	}
 	receiver := f.declarationOf(e).Recv.List[0]
-	_, isPointer := receiver.Type.(*ast.StarExpr)
-	if isPointer || len(receiver.Names) == 0 {
-		return ""
+	typeName, isValue := receiver.Type.(*ast.Ident)
+	if !isValue || len(receiver.Names) == 0 {
+		return nil
 	}
-	return receiver.Names[0].Name
+	for _, field := range f.fieldsOf(typeName.Name) {
+		for _, name := range field.Names {
+			fields = append(fields, place{holder: receiver.Names[0].Name, name: name.Name})
+		}
+	}
+	return fields
 }
 
-// isFieldOf reports whether an expression is like c.text, for the variable c.
-func isFieldOf(e ast.Expr, variable string) bool {
-	field, isField := e.(*ast.SelectorExpr)
-	if !isField {
+// fieldsOf returns nil unless the package declares the name as a struct.
+func (f *File) fieldsOf(typeName string) []*ast.Field {
+	for _, file := range f.filesWith(typeName + " struct") {
+		for _, d := range file.Decls {
+			general, ok := d.(*ast.GenDecl)
+			if !ok {
+				continue
+			}
+			for _, spec := range general.Specs {
+				if s := structNamed(spec, typeName); s != nil {
+					return s.Fields.List
+				}
+			}
+		}
+	}
+	return nil
+}
+
+func structNamed(spec ast.Spec, name string) *ast.StructType {
+	t, isType := spec.(*ast.TypeSpec)
+	if !isType || t.Name.Name != name {
+		return nil
+	}
+	s, _ := t.Type.(*ast.StructType)
+	return s
+}
+
+// isField reports whether an expression is like c.text.
+func isField(e ast.Expr) bool {
+	field, selects := e.(*ast.SelectorExpr)
+	if !selects {
 		return false
 	}
-	holder, plain := field.X.(*ast.Ident)
-	return plain && holder.Name == variable
+	_, plain := field.X.(*ast.Ident)
+	return plain
 }
 
 // isElement reports whether an expression is like lines[i].
@@ -45,8 +78,8 @@ func isElement(e ast.Expr) bool {
 
 // hasIndex reports whether an expression goes through a map or a slice, which a copy shares.
 func hasIndex(e ast.Expr) bool {
-	field, isField := e.(*ast.SelectorExpr)
-	if isField {
+	field, selects := e.(*ast.SelectorExpr)
+	if selects {
 		return hasIndex(field.X)
 	}
 	_, isIndex := e.(*ast.IndexExpr)

@@ -102,7 +102,7 @@ func (f *File) readBodies() map[int]*body {
 		}
 		if function := f.functionOf(call.Args[1], around[1]); function != nil {
 			b := f.newBody(call, around)
-			b.copied = f.valueReceiverOf(call.Args[1])
+			b.copied = f.copiedFields(call.Args[1])
 			b.read(function)
 			if _, isMethod := call.Args[1].(*ast.SelectorExpr); isMethod { // for what it does with its receiver
 				b.readCallee(&ast.CallExpr{Fun: call.Args[1]})
@@ -164,7 +164,7 @@ type body struct {
 	hosts        []string
 	recipe       string // the receiver, if it is part of a method Build on a pointer
 	recipeType   string
-	copied       string // the function's own receiver, if that is no pointer
+	copied       []place // see [File.copiedFields]
 
 	targets   []target
 	locals    []local
@@ -214,7 +214,7 @@ func (b *body) read(f *ast.FuncLit) {
 	var calls []*ast.CallExpr // that get one of its own values, but no host
 	for n := range ast.Preorder(f.Body) {
 		for _, w := range writesOf(n) {
-			if isFieldOf(w.to, b.copied) {
+			if isField(w.to) && slices.Contains(b.copied, placeOf(w.to)) {
 				continue
 			}
 			b.set(w.to, w.addsUp)

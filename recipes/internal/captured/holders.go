@@ -30,6 +30,20 @@ func (b *body) usesKeptHost() bool {
 	return slices.ContainsFunc(selected, func(name string) bool { return b.file.hostFields()[name] })
 }
 
+// passesHolder reports whether the call gives a helper a host, and also a value that has been made from one.
+func (b *body) passesHolder() bool {
+	isHost := func(e ast.Expr) bool {
+		name, plain := e.(*ast.Ident)
+		return plain && slices.Contains(b.hosts, name.Name)
+	}
+	holders := b.holders()
+	isHolder := func(e ast.Expr) bool {
+		_, isFunction := e.(*ast.FuncLit) // its code is read
+		return !isHost(e) && !isFunction && (holders[rootOf(withoutAddress(e))] || b.givesHost(e))
+	}
+	return slices.ContainsFunc(b.call.Args, isHost) && slices.ContainsFunc(b.call.Args, isHolder)
+}
+
 // holders returns the variables around the function that have been made from a host, or that have one.
 func (b *body) holders() map[string]bool {
 	holders := map[string]bool{}

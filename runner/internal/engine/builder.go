@@ -57,6 +57,7 @@ type builder struct {
 	caches          caches
 	observed        observedCaches
 	inputs          inputs
+	readFiles       readFiles
 	made            madeFiles
 	sideBuilt       bool // the running build is not the latest
 	writeBacks      writeBacks
@@ -77,6 +78,7 @@ func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *build
 	b := &builder{run: r, plainBuild: build, facts: recipes.Facts{}, answers: map[any]any{}, awaited: map[string]string{}, postponed: map[[2]string]bool{}}
 	b.writeBacks.found = map[string]localWrite{}
 	b.restores = newRestores()
+	b.readFiles = readFiles{}
 	b.observed.files = map[string]*heldFile{}
 	b.made = newMadeFiles()
 	return b

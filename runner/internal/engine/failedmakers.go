@@ -35,7 +35,7 @@ func (c *comparison) stopAfterFailedMakers(ctx context.Context) {
 	c.made.lacked = c.made.lacked || awaitsFile(c.last)
 	if c.outdated {
 		c.made.values = c.made.values.With(c.later)
-		c.made.late = c.made.late || len(c.later) == 0 && !c.inputs.same()
+		c.made.late = c.made.late || len(c.later) == 0
 	}
 	if c.run.fleet.Check() || c.run.engine.share != nil || !c.makersFailed() || !c.usesMadeFiles(ctx) {
 		return

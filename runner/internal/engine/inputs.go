@@ -2,7 +2,6 @@ package engine
 
 import (
 	"context"
-	"maps"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/localos/fileaccess"
@@ -12,100 +11,61 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/engine/buildreads"
 )
 
-// No comparison shows what a function of After holds, unless it can be called again. So for a play with such
-// functions, hrun observes which files a build reads, before the run and after each change.
+// No comparison shows which files a function of After holds, and the source does not show the reads of a library.
+// So for a play with such functions, hrun observes which files a build reads, and in which order.
 //
-// Invariant: a file counts as changed only if a build has read it. All are known to be the same only if both
-// builds have read the same files with the same content, and nothing else. Otherwise the source decides.
+// Invariant: an observation shows that a file has changed, but never that a function is up to date. A build can
+// get data without any call of its own, as from a cache or an open connection.
 
-// inputs follows the files that the running build has read.
+// inputs follows the files that the running build has read. The zero value has none.
 type inputs struct {
-	survey    *buildreads.Inputs // nil if there is none
+	buildreads.Inputs
 	originals map[string]cachedfile.Original
-	changed   map[string]int // like [buildreads.Inputs.Files]
-	complete  bool           // nothing else can have changed
 }
 
-// same reports whether a new build is known to get what the running one has got.
-func (in *inputs) same() bool { return in.complete && len(in.changed) == 0 }
-
-// sameBefore is like same, for the part of a build up to a stage.
-func (in *inputs) sameBefore(stage int) bool { return in.complete && len(in.changedBefore(stage)) == 0 }
-
-// changedBefore returns the changed files that a build reads before it has added all the work of a stage, in order.
-func (in *inputs) changedBefore(stage int) []string {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(in.changed)), func(path string) bool { return in.changed[path] > stage })
-}
-
-// usedBefore reports whether the recipe was seen to use anything from outside the process by then.
-func (in *inputs) usedBefore(stage int) bool { return in.survey != nil && in.survey.FirstUse <= stage }
-
-// watchReads takes a build before its stages run.
-func (b *builder) watchReads(play *recipes.Play) {
-	outline := program.OutlineOf(play.Context())
-	if outline.Hides() || b.nextLocalStage(play) < len(play.Stages) {
-		b.late.files = cachedfile.SnapshotOf(outline.ReadPaths())
+// changed returns the files with other content, in order. Those that a build reads before it has added a stage are early.
+func (in inputs) changed(stage int) (early, late []string) {
+	for path, original := range in.originals {
+		switch {
+		case !original.Outdated():
+		case in.Files[path] <= stage:
+			early = append(early, path)
+		default:
+			late = append(late, path)
+		}
 	}
+	slices.Sort(early)
+	slices.Sort(late)
+	return early, late
 }
 
-// surveyInputs precedes the stages of a play, and returns a newer one to run.
+// wantNew reports whether files have changed, and a build reads all of those after it has added a stage.
+func (in inputs) wantNew(stage int) bool {
+	early, late := in.changed(stage)
+	return in.Complete && len(early) == 0 && len(late) > 0
+}
+
+// surveyInputs precedes the stages of a play, and returns a newer one to run. It does nothing once a function has
+// been called, since each further build would call that again.
 func (b *builder) surveyInputs(ctx context.Context, play *recipes.Play) (*recipes.Play, error) {
 	b.inputs = inputs{}
 	outline := program.OutlineOf(play.Context())
-	mayRead := b.readingBuilds > 0 || outline.LacksSource || outline.Access != fileaccess.None
-	if !mayRead || !b.pauses(play) || !outline.Hides() || !outline.HasUserCode() || b.nextLocalStage(play) == len(play.Stages) {
+	mayRead := b.readingBuilds > 0 || outline.Access != fileaccess.None
+	hasLocalStage := b.pauses(play) && b.nextLocalStage(play) < len(play.Stages)
+	if !mayRead || !hasLocalStage || !outline.Hides() || !outline.HasUserCode() || len(b.collected.called) > 0 {
 		return play, nil
 	}
 	b.collected.Keep()
-	survey := b.survey(play)
-	if survey != nil {
-		b.inputs = inputs{survey, map[string]cachedfile.Original{}, map[string]int{}, survey.Complete}
-		for path := range survey.Files {
-			b.inputs.originals[path] = cachedfile.OriginalOf(path)
-		}
-	}
-	return b.play(ctx)
-}
-
-// survey returns nil if the build fails, or cannot be traced.
-func (b *builder) survey(play *recipes.Play) (found *buildreads.Inputs) {
+	var found buildreads.Inputs
 	var err error
 	b.guarded(func() {
-		found = b.run.engine.BuildReads.Survey(program.OutlineOf(play.Context()), len(play.Stages), func() { _, err = b.plainBuild(b.facts) })
+		found = b.run.engine.BuildReads.Survey(outline, len(play.Stages), func() { _, err = b.plainBuild(b.facts) })
 	})
-	if err != nil { // the next build reports it
-		return nil
+	if err == nil { // otherwise the next build reports it
+		b.inputs = inputs{found, map[string]cachedfile.Original{}}
 	}
-	return found
-}
-
-// checkInputs follows a change. A second survey shows whether a path now leads to another file.
-func (c *comparison) checkInputs() {
-	in := &c.inputs
-	for path, original := range in.originals {
-		if original.Outdated() {
-			in.changed[path] = in.survey.Files[path]
-		}
+	for path := range b.inputs.Files {
+		b.inputs.originals[path] = cachedfile.OriginalOf(path)
 	}
-	if !in.complete {
-		return
-	}
-	now := c.survey(c.last)
-	c.collected.Revert()
-	in.complete = now != nil && now.Complete
-	if !in.complete {
-		return
-	}
-	in.noteMissing(in.survey.Files, now.Files)
-	in.noteMissing(now.Files, in.survey.Files)
-	in.complete = len(program.OutlineOf(c.last.Context()).Caches())+len(c.observedCaches()) == 0 // no survey sees their files
-}
-
-// noteMissing takes the files that only one of two builds has read for changed ones.
-func (in *inputs) noteMissing(files, others map[string]int) {
-	for path, stagesBefore := range files {
-		if _, found := others[path]; !found {
-			in.changed[path] = stagesBefore
-		}
-	}
+	return b.play(ctx)
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
@@ -91,7 +92,8 @@ func (l *lateCheck) findSuspects() {
 		// If Always restores a file of its own stage, a new build has the same work.
 		mayNeedOld := fn.Rescues || fn.CleansUp && l.late.changed != nil
 		switch {
-		case sourceOf(fn).Idle: // see [lateCheck.reportIdle]
+		case sourceOf(fn).Idle:
+			l.warnOfIdle(fn)
 		case mayNeedOld, l.collected.wouldDouble(fn):
 			if l.followsChange(fn) {
 				l.untestable = append(l.untestable, fn)
@@ -104,36 +106,25 @@ func (l *lateCheck) findSuspects() {
 	}
 }
 
-// reportIdle covers the functions that are not called again, since they have only passed their values to unknown code.
-// With a new file, that code might add work.
-func (l *lateCheck) reportIdle() {
-	for _, fn := range l.called {
-		written := l.late.written || l.follows[site{fn.Host, fn.Line}] && len(l.inputWrites()) > 0
-		if !written || !sourceOf(fn).Idle || !fn.Source.Acts || l.inputs.same() {
-			continue
-		}
-		changed, mayHold := l.changedFilesOf(fn)
-		switch {
-		case len(changed) > 0 && !fn.CleansUp && !l.keepsOldValues():
-			l.errAtEnd = cmp.Or(l.errAtEnd, fmt.Errorf("%s: this function of After may have used %s as it was before the run changed it; "+
-				"read the file inside the function, or outside Build if you need the old content", fn.Line, changed[0]))
-		case mayHold:
-			l.run.events.Warn(warning.LocalFile.Labelf("%s: this function of After may have used a local file as it was before a change; read the file inside the function", fn.Line))
-		}
+// warnOfIdle takes a function that is not called again. With the new file, it might add work through unknown code.
+func (l *lateCheck) warnOfIdle(fn *program.AfterFunc) {
+	written := l.late.written || l.follows[site{fn.Host, fn.Line}] && len(l.inputWrites()) > 0
+	if !written || !fn.Source.Acts {
+		return
+	}
+	holds := fn.HoldsOtherFile(l.readFiles.unchanged())
+	if holds.ShowsRead() || holds.MayHideRead() && l.hidesChangedInput() {
+		l.run.events.Warn(warning.LocalFile.Labelf("%s: this function of After may have used a local file as it was before a change; read the file inside the function", fn.Line))
 	}
 }
 
-// changedFilesOf returns the files that a function may hold and that are known to have changed. It also
-// reports whether it may hold any that is not known to be the same.
-func (l *lateCheck) changedFilesOf(fn *program.AfterFunc) (changed []string, mayHold bool) {
-	holds, changed := fn.HoldsOtherFile(l.late.files.Unchanged()), l.inputs.changedBefore(l.at)
-	switch {
-	case holds.ShowsRead() && !fn.HoldsOtherFile(l.late.files.Paths()).ShowsRead(): // the source names its files
-		return append(changed, l.late.files.Changed()...), true
-	case holds.ShowsRead(), holds.MayHideRead() && l.inputs.usedBefore(l.at) && !l.inputs.sameBefore(l.at):
-		return changed, true
-	}
-	return nil, false
+// hidesChangedInput reports whether the stage may have a changed file that the source does not name.
+func (l *lateCheck) hidesChangedInput() bool {
+	named := program.OutlineOf(l.last.Context()).ReadPaths()
+	early, _ := l.inputs.changed(l.at)
+	return slices.ContainsFunc(early, func(path string) bool {
+		return !slices.ContainsFunc(named, func(name string) bool { return paths.Real(name) == paths.Real(path) })
+	})
 }
 
 // reportUntestable fails the run if such a function seems to use a file that a step may have written. The hosts
@@ -149,12 +140,8 @@ func (l *lateCheck) reportUntestable() {
 		}
 	}
 	sends := func(s stepid.Step) bool { return maySend(s, true) }
-	unchanged := l.late.files.Unchanged()
+	unchanged := l.readFiles.unchanged()
 	for _, fn := range l.untestable {
-		mayLoseOld := l.restores.first != nil                   // an earlier build has read other content; see restores.go
-		if l.inputs.same() && !mayLoseOld && fn.Source != nil { // without source, it may have read a file itself
-			continue
-		}
 		l.standing.doubt(site{fn.Host, fn.Line})
 		problem := fn.Line + ": this function of After has side effects, so hrun cannot call it again to test whether it has used an old local file"
 		written := l.late.written || followsWrite[site{fn.Host, fn.Line}]

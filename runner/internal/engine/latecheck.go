@@ -63,7 +63,6 @@ func (l *lateCheck) verify(ctx context.Context) error {
 	if l.reads && l.skipped {
 		l.takeBaseline()
 	}
-	l.reportIdle()
 	l.reportUntestable()
 	l.refuseUnrepeatedReads()
 	added, gone := l.differ(l.late.changed, l.suspect)

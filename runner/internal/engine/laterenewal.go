@@ -17,23 +17,19 @@ import (
 
 // renewsLateWork reports whether to replace the later stages, although no step of theirs is known to differ.
 func (c *comparison) renewsLateWork() bool {
-	if c.keepsOldValues() || len(c.inputWrites()) == 0 || !program.OutlineOf(c.last.Context()).Hides() {
+	keepsValues := c.standing.chose || c.renewed.chose || len(c.rewritten) > 0 || c.late.counted != nil
+	if keepsValues || len(c.inputWrites()) == 0 || !program.OutlineOf(c.last.Context()).Hides() {
 		return false
 	}
 	switch {
 	case !c.repeatsStagesRun():
 		return false
-	case c.inputs.sameBefore(c.at) && !c.inputs.same() && c.hasOnlyPlainLateWork():
+	case c.hasOnlyPlainLateWork() && c.inputs.wantNew(c.at):
 		return true
 	case !program.OutlineOf(c.last.Context()).HasSource():
 		return c.hasOnlyPlainLateWork() && !c.usesFilesBefore(c.last, c.at)
 	}
 	return c.wantedVersion() == stepid.NewVersion
-}
-
-// keepsOldValues reports whether the recipe has chosen its tasks by a changed file, or has rewritten one from its content.
-func (c *comparison) keepsOldValues() bool {
-	return c.standing.chose || c.renewed != nil && c.renewed.chose || len(c.rewritten) > 0 || c.late.counted != nil
 }
 
 // hasOnlyPlainLateWork reports whether late work follows, and none of it may be meant to have an old file.

@@ -63,13 +63,9 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	if err == nil {
 		err = check.verify(ctx)
 	}
-	if !c.inputs.sameBefore(c.at) {
-		c.notePair(c.done[c.at].Name, paused, c.renewed)
-	}
-	if !c.inputs.same() {
-		c.late.written = c.late.written || len(c.inputWrites()) > 0
-		c.late.changed = cmp.Or(c.renewed, c.late.changed)
-	}
+	c.notePair(c.done[c.at].Name, paused, c.renewed)
+	c.late.written = c.late.written || len(c.inputWrites()) > 0
+	c.late.changed = cmp.Or(c.renewed, c.late.changed)
 	outdated = outdated && !c.late.onlyCounts(c.later, c.all)
 	if err == nil {
 		err = c.refuseMissedFunctions()
@@ -88,16 +84,14 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 		kept := c.keepEarlyReads(ctx, paused)
 		outdated = !kept
 	}
-	if !outdated {
-		c.noteReference(paused)
-		return false, err
-	}
-	c.writeBacks.replacedAfter = c.done[c.at].Name
-	if !c.inputs.same() { // otherwise no step can lose old content
+	if outdated {
+		c.writeBacks.replacedAfter = c.done[c.at].Name
 		c.noteRescues(ctx)
 		c.watchRestores()
+	} else {
+		c.noteReference(paused)
 	}
-	return true, err
+	return outdated, err
 }
 
 // comparison compares the running play with new builds, after the stage at an index.
@@ -132,14 +126,14 @@ type difference struct {
 // compare reports whether the stages that are left have to be replaced.
 func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 	c.newOnly = len(c.branches) == 0 && !c.hasGoSteps()
+	if c.newOnly && !inGo(c.done[c.at]) {
+		return false, nil
+	}
 	outline := program.OutlineOf(c.last.Context())
-	mayResetNeedlessly := (outline.MayReset || outline.LacksSource) && !c.mayHaveUnseenFiles()
-	if c.newOnly && (!inGo(c.done[c.at]) || mayResetNeedlessly) {
-		c.inputs.complete = false
+	if c.newOnly && (outline.MayReset || outline.LacksSource) && !c.mayHaveUnseenFiles() {
 		return false, nil
 	}
 	c.readBaseline()
-	c.checkInputs()
 	c.listed = c.all.With(c.rest)
 	c.all = maps.Clone(c.listed)
 	for _, branch := range c.branches {

@@ -18,7 +18,7 @@ const quietTime = 100 * time.Millisecond
 
 // Cache is what only one build has read.
 type Cache struct {
-	Files    map[string]int // by path, the number of stages that the build had added, or delegated here in, before it read each
+	Files    map[string]int // by path, the number of stages that the build had added before it read each; one counts from its first delegated write
 	Certain  bool           // those reads were the recipe's own, rather than those of hrun or another process
 	Complete bool           // nothing shows that it has other files
 

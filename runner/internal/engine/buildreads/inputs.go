@@ -2,7 +2,6 @@ package buildreads
 
 import (
 	"maps"
-	"math"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,23 +15,19 @@ import (
 
 // Inputs is what a whole build has read.
 type Inputs struct {
-	// Files has, by path, the number of stages that the build had added before it opened each. It is empty if
-	// something else may have read them.
+	// Files has the number of stages that the build had added before it opened each, by all the paths that are
+	// known to lead to it. It is empty if something else may have read them.
 	Files map[string]int
 
-	// Complete says that the build got nothing else from outside the process. It has not tested for a file,
-	// listed a directory, started a program or made a connection.
+	// Complete says that the build's goroutines have opened no other file, and have not tested for one, listed a
+	// directory, started a program or made a connection. They may still have had data from others, or from a cache.
 	Complete bool
-
-	// FirstUse is the number of stages before the program's code first did any of that, or read a file. It is
-	// [math.MaxInt] if it never did.
-	FirstUse int
 }
 
-// Survey runs a build of a play, whose outline has a number of stages. It returns nil if there is no trace.
-func (f *Finder) Survey(outline *program.Outline, stages int, build func()) *Inputs {
+// Survey runs a build of a play, whose outline has a number of stages. Without a trace, it finds nothing.
+func (f *Finder) Survey(outline *program.Outline, stages int, build func()) Inputs {
 	if f == nil {
-		return nil
+		return Inputs{}
 	}
 	r := f.newRecording(0)
 	r.isSurvey = true
@@ -41,9 +36,9 @@ func (f *Finder) Survey(outline *program.Outline, stages int, build func()) *Inp
 	r.mark(0)
 	found := f.record(r, build)
 	if found.byStack == nil {
-		return nil
+		return Inputs{}
 	}
-	return programModules().inputsOf(found)
+	return inputsOf(found)
 }
 
 func (r *recording) watchDirectoriesOfPlay(outline *program.Outline, stages int) {
@@ -58,29 +53,24 @@ func (r *recording) watchDirectoriesOfPlay(outline *program.Outline, stages int)
 	}
 }
 
-func (m modules) inputsOf(found *opens) *Inputs {
-	in := &Inputs{Files: map[string]int{}, Complete: true, FirstUse: math.MaxInt}
+func inputsOf(found *opens) Inputs {
+	calls := slices.DeleteFunc(found.calls, givesNoInput)
 	opened := 0
-	for _, c := range slices.DeleteFunc(found.calls, givesNoInput) {
-		if c.Action == fileaccess.Opens && !c.Foreign {
+	for _, c := range calls {
+		if c.Action == fileaccess.Opens {
 			opened++
-		} else {
-			in.Complete = false
-		}
-		frames, caller := m.callerOf(c)
-		if caller >= 0 && m.userLine(frames[caller:]) != "" {
-			in.FirstUse = min(in.FirstUse, c.Mark)
 		}
 	}
 	// inotify does not say who has read a file, so the two counts have to agree.
 	read := found.byPath.total(func(string) bool { return true })
 	if read > opened || openwatch.AreRead(slices.Collect(maps.Keys(found.byPath)), quietTime) {
-		in.Complete = false
-		return in
+		return Inputs{}
 	}
-	in.Complete = in.Complete && read == opened
-	for path, reads := range found.byPath {
-		in.Files[path] = reads.stagesBefore
+	in := Inputs{Files: map[string]int{}, Complete: read == len(calls)}
+	for name, reads := range found.byPath {
+		for _, alias := range append(found.watch.Aliases(name), name) {
+			in.Files[alias] = reads.stagesBefore
+		}
 	}
 	return in
 }

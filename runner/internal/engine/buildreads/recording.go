@@ -22,6 +22,7 @@ type recording struct {
 	isSurvey  bool
 
 	started bool
+	marked  int
 	trace   *fileaccess.Recording // nil if another one is running
 	watch   openwatch.Watch
 	scanned map[string]bool // the texts of the tasks whose directories it has
@@ -46,9 +47,10 @@ func (r *recording) delegatedHere(stage int, t tasks.Task) {
 	r.start()
 	r.watchDirectoriesOf(t)
 	r.watch.Add(".")
-	if !r.isSurvey { // a cache that follows the task expects its files
-		r.mark(stage + 1)
+	if !r.isSurvey && localuse.MakesFiles(t) { // a cache that follows the task expects its files
+		stage++
 	}
+	r.mark(stage)
 }
 
 func (r *recording) start() {
@@ -72,9 +74,10 @@ func (r *recording) watchDirectoriesOf(t tasks.Task) {
 
 // mark takes the number of stages that the build has added.
 func (r *recording) mark(stages int) {
-	r.watch.Mark(stages)
+	r.marked = max(r.marked, stages)
+	r.watch.Mark(r.marked)
 	if r.trace != nil {
-		r.trace.Mark(stages)
+		r.trace.Mark(r.marked)
 	}
 }
 

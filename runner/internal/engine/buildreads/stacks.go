@@ -49,11 +49,11 @@ func (m modules) accessOfUser(all []fileaccess.Call) (most fileaccess.Kind) {
 }
 
 // callerOf returns the frames within the build, and the index of the first that is not from Go's library. That
-// is -1 if the call is none of the build's, or is irrelevant.
+// is -1 if there is none, or if the call is irrelevant.
 func (m modules) callerOf(c fileaccess.Call) (frames []xtrace.StackFrame, caller int) {
 	frames = withinBuild(c.Stack)
 	caller = slices.IndexFunc(frames, func(f xtrace.StackFrame) bool { return m.has(f.Func) })
-	if c.Foreign || isIrrelevant(frames[:caller+1]) {
+	if isIrrelevant(frames[:caller+1]) {
 		return frames, -1
 	}
 	return frames, caller

@@ -75,7 +75,7 @@ func TestFunctionBehindAnInterfaceFailsForAnOldFile(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			shop := newSite(t, rewrite, stages)
-			shop.expectFailure(t.Context(), "/app as it was before the run changed it")
+			shop.expectFailure(t.Context(), "/out on web is out of date")
 			shop.expectSuccess(t.Context(), "new")
 		})
 	}
@@ -117,57 +117,106 @@ func (a *audit) send(h *recipes.Host, path, text string) {
 	})
 }
 
-func TestFunctionWithEffectsFailsOnlyIfItsFileMayHaveChanged(t *testing.T) {
+func TestFunctionWithEffectsGetsTheNewFileOnlyIfAllReadsAreSeen(t *testing.T) {
 	outside := filepath.Join(t.TempDir(), "settings")
 	for name, c := range map[string]struct {
-		script   sh.Script
-		alsoUses func()
-		fails    bool
+		before func(*site)
+		fails  bool
 	}{
-		"another file changes":     {"printf new >other", func() {}, false},
-		"the content is the same":  {"printf old >app", func() {}, false},
-		"the file changes":         {rewrite, func() {}, true},
-		"its link changes":         {relink, func() {}, true},
-		"Build tests for a file":   {"printf new >other", func() { _, _ = os.Stat("other") }, true},
-		"Build lists a directory":  {"printf new >other", func() { list(".") }, true},
-		"Build reads another file": {"printf new >other", func() { _, _ = os.ReadFile(outside) }, true},
+		"nothing":                {func(*site) {}, false},
+		"an unchanged file":      {func(s *site) { s.textOf("steady") }, false},
+		"the file itself":        {func(s *site) { s.textOf("app") }, true},
+		"a link that changes":    {func(s *site) { s.textOf("link") }, true},
+		"a test for a file":      {func(*site) { _, _ = os.Stat("app") }, true},
+		"a listing":              {func(*site) { list(".") }, true},
+		"a file in another tree": {func(*site) { _, _ = os.ReadFile(outside) }, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			a := &audit{}
-			shop := newSite(t, c.script, func(s *site, p *recipes.Play) error {
-				c.alsoUses()
+			shop := newSite(t, rewrite+"; ln -sf app link", func(s *site, p *recipes.Play) error {
+				c.before(s)
+				s.addBuild(p)
 				text := s.textOf("app")
 				return on(p, "web", func(h *recipes.Host) {
-					h.Task(s.compile()).On(recipes.ControlNode(p.Inventory))
 					a.send(h, s.dir+"/out", text)
 				})
 			})
 			shop.write(outside, "steady")
+			shop.write("steady", "steady")
+			shop.write("first", "first")
+			recipes.Must(0, os.Symlink("first", "link"))
 			if c.fails {
 				shop.expectFailure(t.Context(), "has side effects")
 			} else {
-				shop.expectSuccess(t.Context(), "old")
+				shop.expectSuccess(t.Context(), "new")
 			}
 		})
 	}
 }
 
-func TestCollectorWithoutSourceIsCalledOnceIfNoInputChanges(t *testing.T) {
-	var answers []string
-	shop := newSite(t, "printf new >other", func(s *site, p *recipes.Play) error {
+func TestFunctionThatLogsAnOldFileWarns(t *testing.T) {
+	for script, warns := range map[sh.Script]bool{rewrite: true, "printf old >app; printf new >other": false} {
+		log := &library.Log{}
+		shop := newSite(t, script, func(s *site, p *recipes.Play) error {
+			text := s.textOf("app")
+			onControlNode(p, func(h *recipes.Host) {
+				h.After(h.Task(s.compile()), func(*recipes.Host, recipes.Result) error {
+					log.Record(text)
+					return nil
+				})
+			})
+			return nil
+		})
+		result, err := shop.client.Apply(t.Context(), shop)
+		if err != nil || strings.Contains(strings.Join(result.Warnings, ""), "as it was before a change") != warns || len(log.Lines) != 1 {
+			t.Errorf("%s: the log has %q; warnings: %q; error: %v", script, log.Lines, result.Warnings, err)
+		}
+	}
+}
+
+// A build may get a file without any call that a trace shows.
+func TestOldValueFromAnotherGoroutineFails(t *testing.T) {
+	asks, answers := make(chan string), make(chan string)
+	defer close(asks)
+	go func() {
+		for link := range asks {
+			target, _ := os.Readlink(link) // a missing link shows in the result
+			answers <- target
+		}
+	}()
+	shop := newSite(t, "ln -sf new link", func(s *site, p *recipes.Play) error {
 		s.addBuild(p)
-		text := s.textOf("app")
+		s.textOf("app")
+		asks <- s.dir + "/link"
+		target := <-answers
 		return on(p, "web", func(h *recipes.Host) {
-			h.Do(file.Content{Path: s.dir + "/out", Body: text})
-			h.After(ask(h), func(_ *recipes.Host, r recipes.Result) error {
-				answers = append(answers, r.Stdout)
+			h.After(ask(h), func(h *recipes.Host, r recipes.Result) error {
+				if r.Stdout == "yes" {
+					h.Do(file.Content{Path: s.dir + "/out", Body: target})
+				}
 				return nil
 			})
 		})
 	})
-	shop.expectSuccess(withoutSource(t), "old")
-	if len(answers) != 1 {
-		t.Errorf("the answers are %q", answers)
+	recipes.Must(0, os.Symlink("old", "link"))
+	shop.expectFailure(t.Context(), "/out on web is out of date")
+}
+
+func TestCacheAfterADelegatedReadKeepsTheOldFile(t *testing.T) {
+	previous := ""
+	shop := newSite(t, rewrite, func(s *site, p *recipes.Play) error {
+		return on(p, "web", func(h *recipes.Host) {
+			ask(h).On(recipes.ControlNode(p.Inventory))
+			if previous == "" {
+				previous = s.textOf("app")
+			}
+			h.Task(s.compile()).On(recipes.ControlNode(p.Inventory))
+			h.Do(file.Content{Path: s.dir + "/out", Body: previous})
+		})
+	})
+	result, err := shop.client.Apply(withoutSource(t), shop)
+	if err != nil || !strings.Contains(strings.Join(result.Warnings, ""), "/app may be out of date") {
+		t.Errorf("warnings: %q; error: %v", result.Warnings, err)
 	}
 }
 

@@ -91,7 +91,7 @@ func (s *site) expectSuccess(ctx context.Context, want string) {
 	s.t.Helper()
 	result, err := s.client.Apply(ctx, s)
 	got, _ := os.ReadFile("out") // it may be missing
-	if err != nil || string(got) != want || strings.Contains(strings.Join(result.Warnings, ""), "local file") {
+	if err != nil || string(got) != want || strings.Contains(strings.Join(result.Warnings, ""), "before a change") {
 		s.t.Errorf("the host has %q, want %q; warnings: %q; error: %v", got, want, result.Warnings, err)
 	}
 }
