@@ -16,9 +16,9 @@ import (
 // quietTime is how long nothing else may read the files of a cache, since inotify does not say who has.
 const quietTime = 100 * time.Millisecond
 
-// Cache is what only one build has read.
+// Cache is what only one build has read. Here, a stage counts as added once it has delegated a write to this machine.
 type Cache struct {
-	Files    map[string]int // by path, the number of stages that the build had added before it read each; one counts from its first delegated write
+	Files    map[string]int // by path, the number of stages that the build had added before it read each
 	Certain  bool           // those reads were the recipe's own, rather than those of hrun or another process
 	Complete bool           // nothing shows that it has other files
 

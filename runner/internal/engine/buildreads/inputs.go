@@ -2,7 +2,6 @@ package buildreads
 
 import (
 	"maps"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -48,9 +47,6 @@ func (r *recording) watchDirectoriesOfPlay(outline *program.Outline, stages int)
 		}
 	}
 	r.watch.Add(".")
-	for _, path := range outline.ReadPaths() {
-		r.watch.Add(filepath.Dir(path))
-	}
 }
 
 func inputsOf(found *opens) Inputs {

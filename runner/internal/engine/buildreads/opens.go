@@ -10,8 +10,8 @@ type opens struct {
 	byStack counts[stack] // nil if the build could not be traced
 	byPath  counts[string]
 	watch   *openwatch.Watch
-	calls   []fileaccess.Call
-	access  fileaccess.Kind // see [Finder.Access]
+	calls   []fileaccess.Call // only for a survey
+	access  fileaccess.Kind   // see [Finder.Access]
 }
 
 // exceeds reports whether the build has opened more than another, and so may have filled a cache.

@@ -96,11 +96,15 @@ func (r *recording) stop() (*opens, error) {
 		return found, nil
 	}
 	all, err := r.trace.Stop()
-	if err == nil {
-		m := programModules()
-		found.calls, found.byStack, found.access = all, m.countByStack(all), m.accessOfUser(all)
+	if err != nil {
+		return found, err
 	}
-	return found, err
+	m := programModules()
+	found.byStack, found.access = m.countByStack(all), m.accessOfUser(all)
+	if r.isSurvey { // the others are kept for the whole job
+		found.calls = all
+	}
+	return found, nil
 }
 
 // isSource reports whether hrun may have read a file to analyze a recipe.
