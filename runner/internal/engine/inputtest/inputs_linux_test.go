@@ -119,6 +119,7 @@ func (a *audit) send(h *recipes.Host, path, text string) {
 
 func TestFunctionWithEffectsGetsTheNewFileOnlyIfAllReadsAreSeen(t *testing.T) {
 	outside := filepath.Join(t.TempDir(), "settings")
+	recipes.Must(0, os.WriteFile(outside, nil, 0o600))
 	for name, c := range map[string]struct {
 		before func(*site)
 		fails  bool
@@ -127,8 +128,8 @@ func TestFunctionWithEffectsGetsTheNewFileOnlyIfAllReadsAreSeen(t *testing.T) {
 		"an unchanged file":      {func(s *site) { s.textOf("steady") }, false},
 		"the file itself":        {func(s *site) { s.textOf("app") }, true},
 		"a link that changes":    {func(s *site) { s.textOf("link") }, true},
-		"a test for a file":      {func(*site) { _, _ = os.Stat("app") }, true},
-		"a listing":              {func(*site) { list(".") }, true},
+		"a test for a file":      {func(s *site) { _, _ = os.Stat(s.dir + "/app") }, true},
+		"a listing":              {func(s *site) { list(s.dir) }, true},
 		"a file in another tree": {func(*site) { _, _ = os.ReadFile(outside) }, true},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -141,10 +142,9 @@ func TestFunctionWithEffectsGetsTheNewFileOnlyIfAllReadsAreSeen(t *testing.T) {
 					a.send(h, s.dir+"/out", text)
 				})
 			})
-			shop.write(outside, "steady")
 			shop.write("steady", "steady")
 			shop.write("first", "first")
-			recipes.Must(0, os.Symlink("first", "link"))
+			recipes.Must(0, os.Symlink("first", shop.dir+"/link"))
 			if c.fails {
 				shop.expectFailure(t.Context(), "has side effects")
 			} else {
@@ -198,7 +198,7 @@ func TestOldValueFromAnotherGoroutineFails(t *testing.T) {
 			})
 		})
 	})
-	recipes.Must(0, os.Symlink("old", "link"))
+	recipes.Must(0, os.Symlink("old", shop.dir+"/link"))
 	shop.expectFailure(t.Context(), "/out on web is out of date")
 }
 
@@ -206,7 +206,7 @@ func TestCacheAfterADelegatedReadKeepsTheOldFile(t *testing.T) {
 	previous := ""
 	shop := newSite(t, rewrite, func(s *site, p *recipes.Play) error {
 		return on(p, "web", func(h *recipes.Host) {
-			ask(h).On(recipes.ControlNode(p.Inventory))
+			h.Task(command.Read{Name: "list", Script: "ls", Directory: s.dir}).On(recipes.ControlNode(p.Inventory))
 			if previous == "" {
 				previous = s.textOf("app")
 			}
@@ -241,7 +241,7 @@ func TestFunctionGetsNoFileOfABuildWhoseTestsFail(t *testing.T) {
 		})
 	})
 	shop.expectFailure(t.Context(), "test")
-	_, err := os.Stat("out")
+	_, err := os.Stat(shop.dir + "/out")
 	if !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("the host has got the file; error: %v", err)
 	}

@@ -42,7 +42,6 @@ func newSite(t *testing.T, script sh.Script, stages func(*site, *recipes.Play) e
 	shell := local.Prefix(func(inventory.Host) []string { return []string{"env"} })
 	client, dir := runner.New(inv, runner.Options{Dialers: transport.ByKind{inventory.SSH: shell}}), t.TempDir()
 	s := &site{t, client, dir, os.DirFS(dir).(fs.ReadFileFS), script, stages}
-	t.Chdir(s.dir)
 	s.write("app", "old")
 	return s
 }
@@ -59,7 +58,7 @@ func list(dir string) []string {
 }
 
 func (s *site) write(name, text string) {
-	err := os.WriteFile(name, []byte(text), 0o600)
+	err := os.WriteFile(s.dir+"/"+name, []byte(text), 0o600)
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -90,7 +89,7 @@ func ask(h *recipes.Host) recipes.Step {
 func (s *site) expectSuccess(ctx context.Context, want string) {
 	s.t.Helper()
 	result, err := s.client.Apply(ctx, s)
-	got, _ := os.ReadFile("out") // it may be missing
+	got, _ := os.ReadFile(s.dir + "/out") // it may be missing
 	if err != nil || string(got) != want || strings.Contains(strings.Join(result.Warnings, ""), "before a change") {
 		s.t.Errorf("the host has %q, want %q; warnings: %q; error: %v", got, want, result.Warnings, err)
 	}
