@@ -47,8 +47,7 @@ func (e Event) LogValue() slog.Value {
 // Log returns a reporter that logs every event: failures at level Error, warnings and
 // rescued failures at Warn, progress and tasks that are ok or do not apply at Debug, and the rest at Info.
 // Before the summary, each host with a [Rollback] gets a record with another message than "hrun", at
-// Warn, or at Error if the rollback has failed. A handler has the same name at every flush, as on the
-// terminal; the id tells those apart. It is safe for concurrent use.
+// Warn, or at Error if the rollback has failed. It is safe for concurrent use.
 func Log(l *slog.Logger) Reporter {
 	return Func(func(e Event) {
 		if e.Summary != nil {
@@ -62,9 +61,6 @@ func Log(l *slog.Logger) Reporter {
 			level = slog.LevelWarn
 		case e.Result == OK, e.Kind == Progress, e.Kind == Skip:
 			level = slog.LevelDebug
-		}
-		if title, ok := e.handlerTitle(); ok {
-			e.Task = title
 		}
 		l.LogAttrs(context.Background(), level, "hrun", slog.Any("", e))
 	})

@@ -36,26 +36,3 @@ func TestRollbacksAreLoggedBeforeTheSummary(t *testing.T) {
 		t.Errorf("logged:\n%s", &out)
 	}
 }
-
-func TestHandlerIsLoggedUnderItsTitle(t *testing.T) {
-	const name = "handler restart db (flushed early, 2)"
-	for _, c := range []struct {
-		event report.Event
-		want  string
-	}{
-		{report.Event{Kind: report.Task, Type: report.TypeHandler, Task: name}, "handler restart db"},
-		{report.Event{Kind: report.Progress, Task: name}, "handler restart db"},
-		{report.Event{Kind: report.Task, Type: report.TypeTask, Task: name}, name},
-		{report.Event{Kind: report.Task, Type: report.TypeRollingUpdate, Task: "turn at web"}, "turn at web"},
-	} {
-		var out strings.Builder
-		logger := slog.New(slog.NewTextHandler(&out, &slog.HandlerOptions{Level: slog.LevelDebug}))
-		report.Log(logger).Report(c.event)
-		if !strings.Contains(out.String(), `task="`+c.want+`"`) {
-			t.Errorf("want the task %q: %s", c.want, &out)
-		}
-		if value := c.event.LogValue().String(); !strings.Contains(value, c.event.Task) {
-			t.Errorf("LogValue lacks the name that JSON has: %s", value)
-		}
-	}
-}

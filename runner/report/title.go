@@ -12,16 +12,11 @@ func (e Event) Title() string {
 	if name, ok := strings.CutPrefix(e.Task, "turn at "); ok && e.couldBe(TypeRollingUpdate) {
 		return "rolling update " + name
 	}
-	if title, ok := e.handlerTitle(); ok {
-		return title
+	if name, ok := strings.CutPrefix(e.Task, "handler "); ok && e.couldBe(TypeHandler) {
+		name, _, _ = strings.Cut(name, " (flushed early")
+		return "handler " + name
 	}
 	return titleOf(e.Task)
-}
-
-// handlerTitle returns a handler's name without the suffix that tells its flushes apart, or false for another task.
-func (e Event) handlerTitle() (string, bool) {
-	title, _, _ := strings.Cut(e.Task, " (flushed early")
-	return title, strings.HasPrefix(e.Task, "handler ") && e.couldBe(TypeHandler)
 }
 
 // couldBe reports whether the event has the type or none, in which case only its name can tell.
