@@ -15,7 +15,7 @@ import (
 // markCategory is that of the log events of [Recording.Mark].
 const markCategory = "hrun"
 
-// Call is a system call that may give a program data from outside it. The further calls for an open file do not count.
+// Call is a system call through which a program may get outside data. Reads and writes of an open file are left out.
 type Call struct {
 	Action Action
 	Stack  []xtrace.StackFrame // the innermost call first
@@ -31,7 +31,7 @@ const (
 	Starts               // a program
 )
 
-// Kind says what the call is part of.
+// Kind classifies the call by the functions on its stack.
 func (c Call) Kind() Kind { return kindBy(c.within) }
 
 // within reports whether its stack has one of some functions.
@@ -114,7 +114,7 @@ func goes(e xtrace.Event, from, to xtrace.GoState) bool {
 	return before == from && after == to
 }
 
-// appendCall fills in the action, and leaves out what is no [Call].
+// appendCall sets the action of a call and appends it, unless it is one that [Call] leaves out.
 func appendCall(calls []Call, c Call) []Call {
 	switch {
 	case c.within("syscall.Open", "syscall.Openat", "internal/syscall/unix.Openat"):

@@ -58,7 +58,7 @@ func (n *notifier) stop(marks []mark) []Read {
 	return readsIn(events[:size], dirs, marks)
 }
 
-// release takes the kernel tens of milliseconds.
+// release closes an inotify instance, which takes tens of milliseconds.
 func release(fd int) { _ = unix.Close(fd) } // nothing was written
 
 func readsIn(events []byte, dirs map[int32]string, marks []mark) (all []Read) {

@@ -30,7 +30,7 @@ func (b *body) usesKeptHost() bool {
 	return slices.ContainsFunc(selected, func(name string) bool { return b.file.hostFields()[name] })
 }
 
-// passesHolder reports whether the call gives a helper a host, and also a value that has been made from one.
+// passesHolder reports whether the arguments include a host and a value that wraps one, as in setup(h, client{h}).
 func (b *body) passesHolder() bool {
 	isHost := func(e ast.Expr) bool {
 		name, plain := e.(*ast.Ident)

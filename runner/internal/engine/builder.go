@@ -114,7 +114,7 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 		play, err = b.observe(ctx, play)
 	}
 	if err == nil {
-		play, err = b.surveyInputs(ctx, play)
+		play, err = b.observeInputs(ctx, play)
 	}
 	var reads bool
 	if err == nil {

@@ -2,7 +2,6 @@ package engine
 
 import (
 	"context"
-	"slices"
 
 	"github.com/hrun-dev/hrun/internal/localos/fileaccess"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -23,7 +22,8 @@ type inputs struct {
 	originals map[string]cachedfile.Original
 }
 
-// changed returns the files with other content, in order. Those that a build reads before it has added a stage are early.
+// changed returns the files whose content has changed. The early ones are those that the build reads before
+// it has added the stage.
 func (in inputs) changed(stage int) (early, late []string) {
 	for path, original := range in.originals {
 		switch {
@@ -34,8 +34,6 @@ func (in inputs) changed(stage int) (early, late []string) {
 			late = append(late, path)
 		}
 	}
-	slices.Sort(early)
-	slices.Sort(late)
 	return early, late
 }
 
@@ -45,9 +43,9 @@ func (in inputs) wantNew(stage int) bool {
 	return in.Complete && len(early) == 0 && len(late) > 0
 }
 
-// surveyInputs precedes the stages of a play, and returns a newer one to run. It does nothing once a function has
-// been called, since each further build would call that again.
-func (b *builder) surveyInputs(ctx context.Context, play *recipes.Play) (*recipes.Play, error) {
+// observeInputs records what a build reads before the play's stages run, and returns a fresh build to run instead.
+// It does nothing once a function of After has been called, because each extra build would call it again.
+func (b *builder) observeInputs(ctx context.Context, play *recipes.Play) (*recipes.Play, error) {
 	b.inputs = inputs{}
 	outline := program.OutlineOf(play.Context())
 	mayRead := b.readingBuilds > 0 || outline.Access != fileaccess.None
@@ -59,7 +57,7 @@ func (b *builder) surveyInputs(ctx context.Context, play *recipes.Play) (*recipe
 	var found buildreads.Inputs
 	var err error
 	b.guarded(func() {
-		found = b.run.engine.BuildReads.Survey(outline, len(play.Stages), func() { _, err = b.plainBuild(b.facts) })
+		found = b.run.engine.BuildReads.ObserveInputs(outline, len(play.Stages), func() { _, err = b.plainBuild(b.facts) })
 	})
 	if err == nil { // otherwise the next build reports it
 		b.inputs = inputs{found, map[string]cachedfile.Original{}}

@@ -23,13 +23,14 @@ type Inputs struct {
 	Complete bool
 }
 
-// Survey runs a build of a play, whose outline has a number of stages. Without a trace, it finds nothing.
-func (f *Finder) Survey(outline *program.Outline, stages int, build func()) Inputs {
+// ObserveInputs runs a build and returns what it reads. The outline and the number of stages, from an earlier
+// build, tell it which directories to watch. It returns the zero value if the build cannot be traced.
+func (f *Finder) ObserveInputs(outline *program.Outline, stages int, build func()) Inputs {
 	if f == nil {
 		return Inputs{}
 	}
 	r := f.newRecording(0)
-	r.isSurvey = true
+	r.forInputs = true
 	r.watchDirectoriesOfPlay(outline, stages)
 	r.start()
 	r.mark(0)

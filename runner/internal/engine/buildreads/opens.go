@@ -10,7 +10,7 @@ type opens struct {
 	byStack counts[stack] // nil if the build could not be traced
 	byPath  counts[string]
 	watch   *openwatch.Watch
-	calls   []fileaccess.Call // only for a survey
+	calls   []fileaccess.Call // set only for [Finder.ObserveInputs]
 	access  fileaccess.Kind   // see [Finder.Access]
 }
 

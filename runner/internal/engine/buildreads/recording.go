@@ -18,8 +18,8 @@ import (
 // recording follows one build. It starts late, since a process can have only one trace, and most plays need none.
 type recording struct {
 	observer  *fileaccess.Observer
-	stagesRun int // a cache gets their files as they are now
-	isSurvey  bool
+	stagesRun int  // a cache gets their files as they are now
+	forInputs bool // it covers a whole build for [Finder.ObserveInputs], instead of looking for caches
 
 	started bool
 	marked  int
@@ -47,7 +47,7 @@ func (r *recording) delegatedHere(stage int, t tasks.Task) {
 	r.start()
 	r.watchDirectoriesOf(t)
 	r.watch.Add(".")
-	if !r.isSurvey && localuse.MakesFiles(t) { // a cache that follows the task expects its files
+	if !r.forInputs && localuse.MakesFiles(t) { // a cache that follows the task expects its files
 		stage++
 	}
 	r.mark(stage)
@@ -101,7 +101,7 @@ func (r *recording) stop() (*opens, error) {
 	}
 	m := programModules()
 	found.byStack, found.access = m.countByStack(all), m.accessOfUser(all)
-	if r.isSurvey { // the others are kept for the whole job
+	if r.forInputs { // other results stay in memory for the whole job
 		found.calls = all
 	}
 	return found, nil
