@@ -19,6 +19,7 @@ const (
 // start from dir or from a directory among the words. It errs toward more files, since only their changes count.
 func Named(dir string, commands ...string) []string {
 	n := naming{dirs: []string{dir}}
+	n.addWhole(commands)
 	n.add(strings.Join(commands, " "))
 	for _, path := range slices.Clone(n.files) {
 		if script := scriptIn(path); script != "" {
@@ -29,9 +30,11 @@ func Named(dir string, commands ...string) []string {
 	return n.files
 }
 
-// NamedDirs returns the directories that the words of a command name, and those of the files. It reads no file.
-func NamedDirs(dir, command string) []string {
+// NamedDirs returns the directories that the words of some commands name, and those of the files. It reads no file.
+func NamedDirs(dir string, commands ...string) []string {
 	n := naming{dirs: []string{dir}}
+	n.addWhole(commands)
+	command := strings.Join(commands, " ")
 	n.add(command[:min(len(command), maxCommand)])
 	for _, path := range n.files {
 		n.addDir(filepath.Dir(path))
@@ -41,8 +44,23 @@ func NamedDirs(dir, command string) []string {
 
 type naming struct{ dirs, files []string }
 
+func endsPath(r rune) bool { return separates(r) && !strings.ContainsRune("/_-+", r) }
+
+// addWhole tries each text of several words as one path, since a task's directory may have a space in its name.
+func (n *naming) addWhole(texts []string) {
+	for _, text := range texts {
+		switch {
+		case len(text) > maxCommand || !strings.ContainsFunc(text, endsPath):
+		case filepath.IsAbs(text):
+			n.addPath(filepath.Clean(text))
+		default:
+			n.addPath(filepath.Join(n.dirs[0], text))
+		}
+	}
+}
+
 func (n *naming) add(text string) {
-	words := strings.FieldsFunc(text[:min(len(text), maxScript)], func(r rune) bool { return separates(r) && !strings.ContainsRune("/_-+", r) })
+	words := strings.FieldsFunc(text[:min(len(text), maxScript)], endsPath)
 	if slices.Contains(words, "make") {
 		words = append(words, "Makefile")
 	}

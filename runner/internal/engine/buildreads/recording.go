@@ -3,7 +3,6 @@ package buildreads
 import (
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/hrun-dev/hrun/internal/localos/fileaccess"
 	"github.com/hrun-dev/hrun/internal/localos/openwatch"
@@ -25,7 +24,7 @@ type recording struct {
 	marked  int
 	trace   *fileaccess.Recording // nil if another one is running
 	watch   openwatch.Watch
-	scanned map[string]bool // the texts of the tasks whose directories it has
+	scanned map[string]bool // the digests of the tasks whose directories it has
 }
 
 func (r *recording) stageAdded(outline *program.Outline, stage int) {
@@ -65,10 +64,10 @@ func (r *recording) watchDirectoriesOf(t tasks.Task) {
 	if localuse.WritesWholeFiles(t) {
 		return
 	}
-	text := strings.Join(stepid.Of(t).Texts, " ")
-	if !r.scanned[text] {
-		r.scanned[text] = true
-		r.watch.Add(cachedfile.NamedDirs(".", text)...)
+	content := stepid.Of(t)
+	if sum := content.Sum(); !r.scanned[sum] {
+		r.scanned[sum] = true
+		r.watch.Add(cachedfile.NamedDirs(".", content.Texts...)...)
 	}
 }
 
