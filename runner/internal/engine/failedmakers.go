@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/localos/fileaccess"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/tasks"
@@ -70,9 +72,10 @@ func (c *comparison) usesMadeFiles(ctx context.Context) bool {
 	if awaitsFile(c.last) {
 		return true
 	}
+	lateWorkHasFile := c.made.late && c.mayReadFiles()
 	hasFile := func(s stepid.Step) bool {
 		task, _ := s.FileUse.Task.(tasks.Task)
-		return localuse.WrittenSince(task, c.made.since) || c.made.lacked && maySend(s, true) || c.made.late && s.Late
+		return localuse.WrittenSince(task, c.made.since) || c.made.lacked && maySend(s, true) || lateWorkHasFile && s.Late
 	}
 	for at := c.at + 1; at < len(c.done); at++ {
 		if slices.ContainsFunc(c.ofWorkingHosts(stepsOf(c.last, at)), hasFile) {
@@ -80,6 +83,15 @@ func (c *comparison) usesMadeFiles(ctx context.Context) bool {
 		}
 	}
 	return c.hasMadeValues(ctx)
+}
+
+// mayReadFiles reports false only for a recipe without source, whose late work is renewed even if it reads nothing.
+func (c *comparison) mayReadFiles() bool {
+	if program.OutlineOf(c.last.Context()).HasSource() || c.access.unseen >= fileaccess.Reads {
+		return true
+	}
+	defer c.collected.Revert()
+	return c.probeForReads()
 }
 
 // hasMadeValues reports whether every new build has one of the changed values, unlike a time or a random value.

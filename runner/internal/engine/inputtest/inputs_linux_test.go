@@ -1,6 +1,7 @@
 package inputtest_test
 
 import (
+	"context"
 	"errors"
 	"io/fs"
 	"os"
@@ -244,5 +245,27 @@ func TestFunctionGetsNoFileOfABuildWhoseTestsFail(t *testing.T) {
 	_, err := os.Stat(shop.dir + "/out")
 	if !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("the host has got the file; error: %v", err)
+	}
+}
+
+func TestFunctionWithoutFilesRunsAfterAFailureOfTheControlNode(t *testing.T) {
+	for name, ctx := range map[string]context.Context{"with source": t.Context(), "without source": withoutSource(t)} {
+		t.Run(name, func(t *testing.T) {
+			shop := newSite(t, rewrite, func(s *site, p *recipes.Play) error {
+				s.addBuild(p)
+				onControlNode(p, func(h *recipes.Host) { h.Do(command.Read{Name: "notify", Script: "false"}) })
+				return on(p, "web", func(h *recipes.Host) {
+					h.After(ask(h), func(h *recipes.Host, r recipes.Result) error {
+						h.Do(file.Content{Path: s.dir + "/out", Body: r.Stdout})
+						return nil
+					})
+				})
+			})
+			shop.expectFailure(ctx, "notify")
+			got, err := os.ReadFile(shop.dir + "/out")
+			if string(got) != "yes" {
+				t.Errorf("the host has %q; error: %v", got, err)
+			}
+		})
 	}
 }
