@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/facts"
 	"github.com/hrun-dev/hrun/runner/internal/engine"
+	"github.com/hrun-dev/hrun/runner/internal/engine/oldcontent"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -23,11 +24,13 @@ import (
 type Client struct {
 	inv     *inventory.Inventory
 	options Options
+
+	oldContent *oldcontent.Memory
 }
 
 // New returns a client for the hosts of the inventory. It reads and contacts nothing.
 func New(inv *inventory.Inventory, options Options) *Client {
-	return &Client{inv: inv, options: options}
+	return &Client{inv: inv, options: options, oldContent: &oldcontent.Memory{}}
 }
 
 // Apply brings the hosts to the state that the recipes describe. The result is valid even

@@ -4,12 +4,15 @@
 package cachedfile
 
 import (
+	"maps"
 	"path"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
 	"unicode"
+
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 )
 
 // Cache is code that reads local files in the first build only.
@@ -170,13 +173,34 @@ func (w *Watch) Outdating(texts []string, stages int) []string {
 }
 
 func (w *Watch) outdating(texts []string, stages int) (names []string) {
-	quoted := func(mark string) bool { return Quotes(texts, mark) }
 	for name, f := range w.files {
-		if f.changed() && f.changedAt <= stages && (f.first.isAmong(texts) || slices.ContainsFunc(f.lost, quoted)) && !f.hasNew(texts) {
+		if f.changed() && f.changedAt <= stages && f.isQuotedIn(texts) && !f.hasNew(texts) {
 			names = append(names, name)
 		}
 	}
 	return names
+}
+
+// HasChanges reports whether any file differs from its first version, as of the last Refresh.
+func (w *Watch) HasChanges() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return slices.ContainsFunc(slices.Collect(maps.Values(w.files)), (*watched).changed)
+}
+
+// OnlySourceOf is like [Watch.Outdating], but returns the first version of one file, or false. It leaves out those
+// whose old content may have come from elsewhere: from a copy, or from some other texts.
+func (w *Watch) OnlySourceOf(texts []string, stages int, others func() []string) (Original, bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, name := range slices.Sorted(slices.Values(w.outdating(texts, stages))) {
+		f := w.files[name]
+		isCopy := func(other *watched) bool { return other.latest.sum == f.first.sum }
+		if !slices.ContainsFunc(slices.Collect(maps.Values(w.files)), isCopy) && !f.isQuotedIn(others()) {
+			return Original{paths.Real(name), f.first.stamp, f.first.sum}, true
+		}
+	}
+	return Original{}, false
 }
 
 // Judge compares a step with the files as of the last Refresh, which must have had the cache. It also returns
@@ -207,6 +231,11 @@ func (w *Watch) Judge(c Cache, key string, texts []string) (worst Verdict, stale
 func (f *watched) changed() bool { return f.latest.sum != f.first.sum }
 
 func (f *watched) isIrregular() bool { return f.latest.sum == "" && !f.latest.missing }
+
+// isQuotedIn reports whether some texts have the old content.
+func (f *watched) isQuotedIn(texts []string) bool {
+	return f.first.isAmong(texts) || slices.ContainsFunc(f.lost, func(mark string) bool { return Quotes(texts, mark) })
+}
 
 func (f *watched) hasNew(texts []string) bool {
 	return containsAny(texts, f.gained) || f.latest.isAmong(texts)

@@ -56,6 +56,7 @@ type builder struct {
 	standing        standing
 	caches          caches
 	observed        observedCaches
+	oldUses         oldUses
 	inputs          inputs
 	readFiles       readFiles
 	made            madeFiles
@@ -80,6 +81,7 @@ func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *build
 	b.restores = newRestores()
 	b.readFiles = readFiles{}
 	b.observed.files = map[string]*heldFile{}
+	b.oldUses = newOldUses(r.engine.OldContent)
 	b.made = newMadeFiles()
 	return b
 }

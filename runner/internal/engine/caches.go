@@ -8,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/cachedfile"
+	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
 
@@ -26,19 +27,40 @@ func (b *builder) watchCaches(at int) {
 		return
 	}
 	outline, watch := program.OutlineOf(b.last.Context()), &b.caches.watch
-	all := outline.Caches()
-	if len(all)+len(b.observedCaches()) == 0 {
+	if !outline.HasUserCode() {
 		return
 	}
-	for _, local := range outline.LocalTasks(at) {
-		watch.Add(cachedfile.Named(".", stepid.Of(local.Task).Texts...))
-	}
+	all := outline.Caches()
+	b.watchNamedFiles(at)
 	watch.Refresh(all, at)
+	if len(all) == 0 {
+		return
+	}
 	for _, s := range outline.Between(at, len(b.last.Stages)) {
 		for _, cache := range all {
 			if !s.Late && cache.Reaches(s.Line) { // a late function may be the first to use the cache
 				watch.NoteBuilt(cache, cacheKey(s))
 			}
+		}
+	}
+}
+
+// watchNamedFiles adds the existing files that the local tasks of a stage name. Without a cache, it takes only the
+// tasks that may make files for others, since a managed local host can have many.
+func (b *builder) watchNamedFiles(stage int) {
+	outline := program.OutlineOf(b.last.Context())
+	hasCache := len(outline.Caches())+len(b.observedCaches()) > 0
+	forOthers := worksForOthers(b.last, stage)
+	scanned := map[string]bool{}
+	for _, local := range outline.LocalTasks(stage) {
+		isScript := localuse.MakesFiles(local.Task) && !localuse.WritesWholeFiles(local.Task)
+		if !hasCache && !forOthers && !isScript {
+			continue
+		}
+		content := stepid.Of(local.Task)
+		if sum := content.Sum(); !scanned[sum] {
+			scanned[sum] = true
+			b.caches.watch.Add(cachedfile.Named(".", content.Texts...))
 		}
 	}
 }
@@ -52,8 +74,11 @@ func (c *comparison) checkCaches() (users []stepid.Step) {
 		return nil
 	}
 	all := program.OutlineOf(c.last.Context()).Caches()
+	c.caches.watch.Refresh(all, c.at+1)
+	if len(writes) > 0 && c.caches.watch.HasChanges() { // the stage may have made a copy
+		c.watchNamedFiles(c.at)
+	}
 	if len(all)+len(c.observedCaches()) > 0 {
-		c.caches.watch.Refresh(all, c.at+1)
 		steps := c.stepsRun()
 		if !c.caches.written {
 			steps = c.after(writes, steps)
@@ -73,9 +98,14 @@ func (c *comparison) checkCachedSteps(all []cachedfile.Cache, steps []stepid.Ste
 				continue
 			}
 			verdict, _ := c.caches.watch.Judge(cache, cacheKey(s), s.Texts)
-			if verdict == cachedfile.Stale && !s.Rescues {
+			if verdict == cachedfile.Current {
+				continue
+			}
+			fails := verdict == cachedfile.Stale && !s.Rescues
+			c.oldUses.noteReported(cmp.Or(s.YAMLLine, s.Line), fails)
+			if fails {
 				c.errAtEnd = cmp.Or(c.errAtEnd, fmt.Errorf("%s is out of date: %s", s.Describe(), cache.Problem()))
-			} else if verdict != cachedfile.Current {
+			} else {
 				c.run.events.Warn(warning.LocalFile.Labelf("%s may be out of date: %s", s.Line, cache.Problem()))
 			}
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/engine/buildreads"
+	"github.com/hrun-dev/hrun/runner/internal/engine/oldcontent"
 	"github.com/hrun-dev/hrun/runner/internal/event"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/schedule"
@@ -45,6 +46,7 @@ type Engine struct {
 	HostRecord *hostrecord.Options // see [converge.Config]
 	Leftovers  *Leftovers          // may be nil; needs HostRecord
 	BuildReads *buildreads.Finder  // may be nil; it must be the [program.Watcher] of the builds
+	OldContent *oldcontent.Memory  // may be nil
 
 	Check   bool
 	Forks   int
@@ -110,6 +112,7 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 	err = b.writeBacks.refuse(cmp.Or(err, b.errAtEnd, b.lostWork()))
 	b.saveDoubtfulRestores()
 	err = b.saveEarlyReads(ctx, err)
+	err = b.reportOldUses(err)
 	if err != nil {
 		return b.done, err
 	}

@@ -36,6 +36,7 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 		c.noteUncompared(c.stepsRun())
 	}
 	cacheUsers := c.checkCaches()
+	c.findOldUses()
 	c.collected.EndStage()
 	c.checkObservedCaches(cacheUsers)
 	if len(c.changes) == 0 && c.late.changed == nil && !c.hasReplacedPair() {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/cachedfile"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
@@ -97,6 +98,9 @@ func (c *comparison) checkObservedCache(cache buildreads.Cache, users []stepid.S
 		if !cache.Complete && !s.Rescues {
 			stale = append(stale, c.caches.watch.Outdating(s.Texts, cache.StagesBefore)...)
 		}
+	}
+	for _, path := range slices.Concat(changed, stale) {
+		c.oldUses.noteReported(paths.Real(path), needsNew && slices.Contains(stale, path))
 	}
 	problem := cache.Cause + " " + cachedfile.OnlyOnce
 	switch {

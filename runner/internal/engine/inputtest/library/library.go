@@ -2,6 +2,9 @@
 package library
 
 import (
+	"os"
+	"sync"
+
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks/file"
 )
@@ -20,3 +23,8 @@ type Log struct{ Lines []string }
 
 // Record adds a line.
 func (l *Log) Record(line string) { l.Lines = append(l.Lines, line) }
+
+// Cached returns a function that reads a file only once.
+func Cached(path string) func() string {
+	return sync.OnceValue(func() string { return string(recipes.Must(os.ReadFile(path))) })
+}

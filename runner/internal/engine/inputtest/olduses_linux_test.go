@@ -1,0 +1,184 @@
+package inputtest_test
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"os"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/engine/inputtest/library"
+	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+func (s *site) send(p *recipes.Play, text string) error {
+	return on(p, "web", func(h *recipes.Host) { h.Do(file.Content{Path: s.dir + "/out", Body: text}) })
+}
+
+// expectOldUses applies the recipe, which must succeed, and counts its warnings of old content.
+func (s *site) expectOldUses(want int) {
+	s.t.Helper()
+	result, err := s.client.Apply(s.t.Context(), s)
+	got := strings.Count(strings.Join(result.Warnings, "\n"), "has the old content of")
+	if err != nil || got != want {
+		s.t.Errorf("want %d warnings of old content; got %q; error: %v", want, result.Warnings, err)
+	}
+}
+
+func TestOldContentWarnsWhereverItComesFrom(t *testing.T) {
+	var cached func() string
+	for name, stages := range map[string]func(*site, *recipes.Play) error{
+		"a cache of a library, before the stage": func(s *site, p *recipes.Play) error {
+			text := cached()
+			s.addBuild(p)
+			return s.send(p, text)
+		},
+		"a string from outside Build": func(s *site, p *recipes.Play) error {
+			s.addBuild(p)
+			return s.send(p, "old")
+		},
+		"its digest": func(s *site, p *recipes.Play) error {
+			s.addBuild(p)
+			return s.send(p, fmt.Sprintf("release=%.6x", sha256.Sum256([]byte("old"))))
+		},
+		"a function of After": func(s *site, p *recipes.Play) error {
+			s.addBuild(p)
+			return on(p, "web", func(h *recipes.Host) {
+				h.After(ask(h), func(h *recipes.Host, _ recipes.Result) error {
+					h.Do(file.Content{Path: s.dir + "/out", Body: "old"})
+					return nil
+				})
+			})
+		},
+		"the stage of a delegated build": func(s *site, p *recipes.Play) error {
+			return on(p, "web", func(h *recipes.Host) {
+				h.Task(s.compile()).On(recipes.ControlNode(p.Inventory))
+				h.Do(file.Content{Path: s.dir + "/out", Body: "old"})
+			})
+		},
+		"a build on a managed host": func(s *site, p *recipes.Play) error {
+			p.AddError(on(p, "builder", func(h *recipes.Host) { h.Do(s.compile()) }))
+			return s.send(p, "old")
+		},
+		"before a cleanup": func(s *site, p *recipes.Play) error {
+			s.addBuild(p)
+			p.AddError(s.send(p, "old"))
+			onControlNode(p, func(h *recipes.Host) { h.Do(command.Run{Name: "clean", Script: "rm app", Directory: s.dir}) })
+			return nil
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			shop := newSite(t, rewrite, stages)
+			cached = library.Cached(shop.dir + "/app")
+			shop.expectOldUses(1)
+			shop.expectOldUses(1) // although this run changes no file
+		})
+	}
+}
+
+func TestOldContentWithAnotherSourceDoesNotWarn(t *testing.T) {
+	previous := command.Read{Name: "previous", Script: "printf old"}
+	for name, c := range map[string]struct {
+		script sh.Script
+		stages func(*site, *recipes.Play) error
+	}{
+		"an unchanged file": {"printf old >app; printf new >other", func(s *site, p *recipes.Play) error {
+			s.addBuild(p)
+			return s.send(p, "old")
+		}},
+		"a step before the change": {rewrite, func(s *site, p *recipes.Play) error {
+			p.AddError(s.send(p, "old"))
+			s.addBuild(p)
+			return nil
+		}},
+		"both versions": {rewrite, func(s *site, p *recipes.Play) error {
+			s.addBuild(p)
+			return s.send(p, "from old to "+s.textOf("app"))
+		}},
+		"a copy": {"cp app previous; " + rewrite, func(s *site, p *recipes.Play) error {
+			s.addBuild(p)
+			return s.send(p, s.textOf("previous"))
+		}},
+		"a restore": {rewrite, func(s *site, p *recipes.Play) error {
+			s.addBuild(p)
+			p.AddError(s.send(p, "old"))
+			onControlNode(p, func(h *recipes.Host) { h.Do(file.Content{Path: s.dir + "/app", Body: "old"}) })
+			return nil
+		}},
+		"a script that removes the content": {"true", func(s *site, p *recipes.Play) error {
+			onControlNode(p, func(h *recipes.Host) {
+				h.Do(s.compile())
+				h.Do(command.Run{Name: "drop", Script: "sed -i s/old// app", Directory: s.dir})
+			})
+			return nil
+		}},
+		"a rescue": {rewrite, func(s *site, p *recipes.Play) error {
+			s.addBuild(p)
+			return on(p, "web", func(h *recipes.Host) {
+				h.Try(func(h *recipes.Host) error {
+					h.Do(command.Read{Name: "check", Script: "false"})
+					return nil
+				}).Rescue(func(h *recipes.Host) error {
+					h.Do(file.Content{Path: s.dir + "/out", Body: "old"})
+					return nil
+				})
+			})
+		}},
+		"an output in After": {rewrite, func(s *site, p *recipes.Play) error {
+			s.addBuild(p)
+			return on(p, "web", func(h *recipes.Host) {
+				h.After(h.Task(previous), func(h *recipes.Host, r recipes.Result) error {
+					h.Do(file.Content{Path: s.dir + "/out", Body: r.Stdout})
+					return nil
+				})
+			})
+		}},
+		"an output of an earlier stage": {rewrite, func(s *site, p *recipes.Play) error {
+			var step recipes.Step
+			p.AddError(on(p, "web", func(h *recipes.Host) { step = h.Task(previous) }))
+			r, known := p.Result(step)
+			if !known {
+				return nil
+			}
+			s.addBuild(p)
+			return s.send(p, r.Stdout)
+		}},
+	} {
+		t.Run(name, func(t *testing.T) { newSite(t, c.script, c.stages).expectOldUses(0) })
+	}
+}
+
+func TestRetryWithTheSameCacheFailsAgain(t *testing.T) {
+	t.Run("in a library", func(t *testing.T) {
+		var cached func() string
+		shop := newSite(t, rewrite, func(s *site, p *recipes.Play) error {
+			s.addBuild(p)
+			return s.send(p, cached())
+		})
+		cached = library.Cached(shop.dir + "/app")
+		shop.expectFailure(t.Context(), "is out of date")
+		shop.expectFailure(t.Context(), "still has the old content")
+		shop.expectFailure(t.Context(), "still has the old content")
+		cached = library.Cached(shop.dir + "/app")
+		shop.expectSuccess(t.Context(), "new")
+	})
+	t.Run("in the recipe", func(t *testing.T) {
+		var once sync.Once
+		var kept []byte
+		shop := newSite(t, rewrite, func(s *site, p *recipes.Play) error {
+			s.addBuild(p)
+			once.Do(func() { kept = recipes.Must(os.ReadFile(s.dir + "/app")) })
+			return on(p, "web", func(h *recipes.Host) { h.Do(file.Content{Path: s.dir + "/out", Body: string(kept)}) })
+		})
+		shop.expectFailure(t.Context(), "is out of date")
+		shop.expectFailure(t.Context(), "still has the old content")
+
+		shop.script = "true"
+		shop.write("app", "old")
+		shop.expectSuccess(t.Context(), "old")
+	})
+}
