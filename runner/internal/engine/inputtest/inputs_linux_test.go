@@ -3,6 +3,7 @@ package inputtest_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -268,4 +269,43 @@ func TestFunctionWithoutFilesRunsAfterAFailureOfTheControlNode(t *testing.T) {
 			}
 		})
 	}
+}
+
+// sendOnAnswer adds no work for an empty output, so no build shows that it holds the text.
+func (s *site) sendOnAnswer(p *recipes.Play, text string) error {
+	return on(p, "web", func(h *recipes.Host) {
+		h.After(ask(h), func(h *recipes.Host, r recipes.Result) error {
+			if r.Stdout != "" {
+				h.Do(file.Content{Path: s.dir + "/out", Body: text})
+			}
+			return nil
+		})
+	})
+}
+
+func TestFunctionGetsTheNewFileDespiteOtherUsesOfFiles(t *testing.T) {
+	for name, before := range map[string]func(*site) error{
+		"a new directory":   func(s *site) error { return os.MkdirAll(s.dir+"/dist", 0o700) },
+		"a test for a file": func(s *site) error { _, err := os.Stat(s.dir + "/app"); return err },
+		"a listing":         func(s *site) error { _, err := os.ReadDir(s.dir); return err },
+	} {
+		t.Run(name, func(t *testing.T) {
+			shop := newSite(t, rewrite, func(s *site, p *recipes.Play) error {
+				p.AddError(before(s))
+				s.addBuild(p)
+				return s.sendOnAnswer(p, s.textOf("app"))
+			})
+			shop.expectSuccess(t.Context(), "new")
+		})
+	}
+}
+
+func TestFunctionWithAnUnobservedEarlyInputFails(t *testing.T) {
+	shop := newSite(t, "printf newer >app", func(s *site, p *recipes.Play) error {
+		size := recipes.Must(os.Stat(s.dir + "/app")).Size()
+		s.addBuild(p)
+		return s.sendOnAnswer(p, fmt.Sprint(s.textOf("app"), " replaces bytes: ", size))
+	})
+	t.Setenv("TMPDIR", t.TempDir()) // for the old values
+	shop.expectFailure(t.Context(), "reads before it adds stage build")
 }
