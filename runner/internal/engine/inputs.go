@@ -37,10 +37,10 @@ func (in inputs) changed(stage int) (early, late []string) {
 	return early, late
 }
 
-// wantNew reports whether known files have changed, and a build reads all of those after it has added a stage.
+// wantNew reports whether files have changed, and a build reads all of those after it has added a stage.
 func (in inputs) wantNew(stage int) bool {
 	early, late := in.changed(stage)
-	return len(early) == 0 && len(late) > 0
+	return in.Complete && len(early) == 0 && len(late) > 0
 }
 
 // observeInputs records what a build reads before the play's stages run, and returns a fresh build to run instead.

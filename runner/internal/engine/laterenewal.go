@@ -16,7 +16,6 @@ import (
 // ties them to the running build. Otherwise [lateCheck] tests them once they have run.
 
 // renewsLateWork reports whether to replace the later stages, although no step of theirs is known to differ.
-// It needs a build that was paused during the stage.
 func (c *comparison) renewsLateWork() bool {
 	keepsValues := c.standing.chose || c.renewed.chose || len(c.rewritten) > 0 || c.late.counted != nil
 	if keepsValues || len(c.inputWrites()) == 0 || !program.OutlineOf(c.last.Context()).Hides() {
@@ -25,7 +24,7 @@ func (c *comparison) renewsLateWork() bool {
 	switch {
 	case !c.repeatsStagesRun():
 		return false
-	case c.hasOnlyPlainLateWork() && c.inputs.wantNew(c.at) && (c.inputs.Complete || c.canTestLateWork()):
+	case c.hasOnlyPlainLateWork() && c.inputs.wantNew(c.at):
 		return true
 	case !program.OutlineOf(c.last.Context()).HasSource():
 		return c.hasOnlyPlainLateWork() && !c.usesFilesBefore(c.last, c.at)
@@ -46,18 +45,6 @@ func (c *comparison) hasOnlyPlainLateWork() bool {
 		hasLateWork = hasLateWork || len(late) > 0
 	}
 	return hasLateWork
-}
-
-// canTestLateWork reports whether [lateCheck.findEarlyReads] can call all later functions again. It then finds any
-// input that the observation has missed, such as a test for a file before the stage.
-func (c *comparison) canTestLateWork() bool {
-	isUntestable := func(fn *program.AfterFunc) bool { return mayAddUp(fn) || fn.Source.Idle && !fn.Source.Pure }
-	for at := c.at + 1; at < len(c.done); at++ {
-		if slices.ContainsFunc(program.OutlineOf(c.last.Context()).AfterFuncs(at), isUntestable) {
-			return false
-		}
-	}
-	return true
 }
 
 // gainsLateStage reports whether the new files add a stage that has only late work, and so no step to compare.

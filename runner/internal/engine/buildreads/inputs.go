@@ -73,10 +73,11 @@ func inputsOf(found *opens) Inputs {
 }
 
 // givesNoInput reports true for the calls of the recording itself, and for those about a file that hrun also opens.
+// The same holds for os.MkdirAll, which does not say whether the directory has existed.
 func givesNoInput(c fileaccess.Call) bool {
 	return slices.ContainsFunc(c.Stack, func(f xtrace.StackFrame) bool {
 		name := strings.TrimPrefix(f.Func, program.Module)
 		records := hasAnyPrefix(name, "runner/internal/engine/buildreads.(*recording).", "internal/localos/openwatch.")
-		return records || name == "tasks/file.Local" && c.Action == fileaccess.Other
+		return records || name == "os.MkdirAll" || name == "tasks/file.Local" && c.Action == fileaccess.Other
 	})
 }

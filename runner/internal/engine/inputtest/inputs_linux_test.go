@@ -3,7 +3,6 @@ package inputtest_test
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -128,6 +127,7 @@ func TestFunctionWithEffectsGetsTheNewFileOnlyIfAllReadsAreSeen(t *testing.T) {
 	}{
 		"nothing":                {func(*site) {}, false},
 		"an unchanged file":      {func(s *site) { s.textOf("steady") }, false},
+		"a new directory":        {func(s *site) { _ = os.MkdirAll(s.dir+"/dist", 0o700) }, false},
 		"the file itself":        {func(s *site) { s.textOf("app") }, true},
 		"a link that changes":    {func(s *site) { s.textOf("link") }, true},
 		"a test for a file":      {func(s *site) { _, _ = os.Stat(s.dir + "/app") }, true},
@@ -271,41 +271,20 @@ func TestFunctionWithoutFilesRunsAfterAFailureOfTheControlNode(t *testing.T) {
 	}
 }
 
-// sendOnAnswer adds no work for an empty output, so no build shows that it holds the text.
-func (s *site) sendOnAnswer(p *recipes.Play, text string) error {
-	return on(p, "web", func(h *recipes.Host) {
-		h.After(ask(h), func(h *recipes.Host, r recipes.Result) error {
-			if r.Stdout != "" {
-				h.Do(file.Content{Path: s.dir + "/out", Body: text})
-			}
-			return nil
-		})
-	})
-}
-
-func TestFunctionGetsTheNewFileDespiteOtherUsesOfFiles(t *testing.T) {
-	for name, before := range map[string]func(*site) error{
-		"a new directory":   func(s *site) error { return os.MkdirAll(s.dir+"/dist", 0o700) },
-		"a test for a file": func(s *site) error { _, err := os.Stat(s.dir + "/app"); return err },
-		"a listing":         func(s *site) error { _, err := os.ReadDir(s.dir); return err },
-	} {
-		t.Run(name, func(t *testing.T) {
-			shop := newSite(t, rewrite, func(s *site, p *recipes.Play) error {
-				p.AddError(before(s))
-				s.addBuild(p)
-				return s.sendOnAnswer(p, s.textOf("app"))
-			})
-			shop.expectSuccess(t.Context(), "new")
-		})
-	}
-}
-
-func TestFunctionWithAnUnobservedEarlyInputFails(t *testing.T) {
-	shop := newSite(t, "printf newer >app", func(s *site, p *recipes.Play) error {
-		size := recipes.Must(os.Stat(s.dir + "/app")).Size()
+func TestFunctionKeepsItsChoiceFromBeforeTheStage(t *testing.T) {
+	shop := newSite(t, rewrite+"; touch stamp", func(s *site, p *recipes.Play) error {
+		_, err := os.Stat(s.dir + "/stamp")
+		isFirstRun := err != nil
 		s.addBuild(p)
-		return s.sendOnAnswer(p, fmt.Sprint(s.textOf("app"), " replaces bytes: ", size))
+		s.textOf("app")
+		return on(p, "web", func(h *recipes.Host) {
+			h.After(ask(h), func(h *recipes.Host, r recipes.Result) error {
+				if isFirstRun && r.Stdout != "" {
+					h.Do(file.Content{Path: s.dir + "/out", Body: "seeded"})
+				}
+				return nil
+			})
+		})
 	})
-	t.Setenv("TMPDIR", t.TempDir()) // for the old values
-	shop.expectFailure(t.Context(), "reads before it adds stage build")
+	shop.expectSuccess(t.Context(), "seeded")
 }
