@@ -11,7 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/facts"
 	"github.com/hrun-dev/hrun/runner/internal/engine"
-	"github.com/hrun-dev/hrun/runner/internal/engine/oldcontent"
+	"github.com/hrun-dev/hrun/runner/internal/engine/stalecaches"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -25,12 +25,12 @@ type Client struct {
 	inv     *inventory.Inventory
 	options Options
 
-	oldContent *oldcontent.Memory
+	staleCaches *stalecaches.Memory
 }
 
 // New returns a client for the hosts of the inventory. It reads and contacts nothing.
 func New(inv *inventory.Inventory, options Options) *Client {
-	return &Client{inv: inv, options: options, oldContent: &oldcontent.Memory{}}
+	return &Client{inv: inv, options: options, staleCaches: &stalecaches.Memory{}}
 }
 
 // Apply brings the hosts to the state that the recipes describe. The result is valid even

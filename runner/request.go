@@ -21,7 +21,7 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/connect/credentials"
 	"github.com/hrun-dev/hrun/runner/internal/connect/systemssh"
 	"github.com/hrun-dev/hrun/runner/internal/engine"
-	"github.com/hrun-dev/hrun/runner/internal/engine/oldcontent"
+	"github.com/hrun-dev/hrun/runner/internal/engine/stalecaches"
 	"github.com/hrun-dev/hrun/runner/internal/event/mask"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/transport"
@@ -38,7 +38,7 @@ type request struct {
 	limit    func(host string) bool // nil means all hosts
 	warnings []string               // about the control node
 
-	oldContent *oldcontent.Memory // of the client
+	staleCaches *stalecaches.Memory // of the client
 
 	// mask has all secrets so far, for text that does not pass through the engine. A run
 	// adds to it, but masks with a set of its own: the digests of a saved plan must not
@@ -54,7 +54,7 @@ func (c *Client) request(ctx context.Context, dryRun bool) (*request, error) {
 	if source == nil && c.inv.Dir() != "" {
 		source = secrets.New(secrets.Beside(c.inv.Dir()), false)
 	}
-	q := &request{inv: c.inv, options: c.options, oldContent: c.oldContent, user: systemssh.User{Ask: c.options.SSHPrompt, Tell: c.options.SSHNotice}}
+	q := &request{inv: c.inv, options: c.options, staleCaches: c.staleCaches, user: systemssh.User{Ask: c.options.SSHPrompt, Tell: c.options.SSHNotice}}
 	q.secrets = credentials.NewSecrets(source, dryRun, c.options.Conceal, &q.mask.Set)
 	if store, ok := source.(*secrets.Store); ok && c.options.CommandLine {
 		q.store = store
@@ -93,7 +93,7 @@ func (q *request) engine(ctx context.Context, check bool, approve func(report.Ev
 		Limit: q.limit, LimitText: o.Limit, Forks: o.Forks, Tries: o.Tries, Serial: o.Serial, MaxFail: o.MaxFail,
 		DialTimeout: o.DialTimeout, LockWait: o.LockWait, FactTimeout: o.FactTimeout, TaskTimeout: max(0, o.TaskTimeout),
 		Audience: o.audience(), Patient: o.CommandLine, Timing: o.timing, Accepted: q.accepts, StrictCheck: o.StrictCheck,
-		HostRecord: q.hostRecord(ctx), UndoOnLockout: o.undoOnLockout(), OldContent: q.oldContent,
+		HostRecord: q.hostRecord(ctx), UndoOnLockout: o.undoOnLockout(), StaleCaches: q.staleCaches,
 	}
 }
 

@@ -4,15 +4,12 @@
 package cachedfile
 
 import (
-	"maps"
 	"path"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
 	"unicode"
-
-	"github.com/hrun-dev/hrun/internal/localos/paths"
 )
 
 // Cache is code that reads local files in the first build only.
@@ -179,28 +176,6 @@ func (w *Watch) outdating(texts []string, stages int) (names []string) {
 		}
 	}
 	return names
-}
-
-// HasChanges reports whether any file differs from its first version, as of the last Refresh.
-func (w *Watch) HasChanges() bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return slices.ContainsFunc(slices.Collect(maps.Values(w.files)), (*watched).changed)
-}
-
-// OnlySourceOf is like [Watch.Outdating], but returns the first version of one file, or false. It leaves out those
-// whose old content may have come from elsewhere: from a copy, or from some other texts.
-func (w *Watch) OnlySourceOf(texts []string, stages int, others func() []string) (Original, bool) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	for _, name := range slices.Sorted(slices.Values(w.outdating(texts, stages))) {
-		f := w.files[name]
-		isCopy := func(other *watched) bool { return other.latest.sum == f.first.sum }
-		if !slices.ContainsFunc(slices.Collect(maps.Values(w.files)), isCopy) && !f.isQuotedIn(others()) {
-			return Original{paths.Real(name), f.first.stamp, f.first.sum}, true
-		}
-	}
-	return Original{}, false
 }
 
 // Judge compares a step with the files as of the last Refresh, which must have had the cache. It also returns

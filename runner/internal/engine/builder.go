@@ -57,6 +57,7 @@ type builder struct {
 	caches          caches
 	observed        observedCaches
 	oldUses         oldUses
+	retries         retries
 	inputs          inputs
 	readFiles       readFiles
 	made            madeFiles
@@ -81,7 +82,8 @@ func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *build
 	b.restores = newRestores()
 	b.readFiles = readFiles{}
 	b.observed.files = map[string]*heldFile{}
-	b.oldUses = newOldUses(r.engine.OldContent)
+	b.oldUses = newOldUses()
+	b.retries = newRetries()
 	b.made = newMadeFiles()
 	return b
 }

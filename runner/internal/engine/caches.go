@@ -97,13 +97,15 @@ func (c *comparison) checkCachedSteps(all []cachedfile.Cache, steps []stepid.Ste
 			if !cache.Reaches(s.Line) {
 				continue
 			}
-			verdict, _ := c.caches.watch.Judge(cache, cacheKey(s), s.Texts)
+			verdict, stale := c.caches.watch.Judge(cache, cacheKey(s), s.Texts)
 			if verdict == cachedfile.Current {
 				continue
 			}
-			fails := verdict == cachedfile.Stale && !s.Rescues
-			c.oldUses.noteReported(cmp.Or(s.YAMLLine, s.Line), fails)
-			if fails {
+			c.oldUses.reported[cmp.Or(s.YAMLLine, s.Line)] = true
+			if verdict == cachedfile.Stale && !s.Rescues {
+				for _, path := range stale {
+					c.noteStaleCache(path, []stepid.Step{s})
+				}
 				c.errAtEnd = cmp.Or(c.errAtEnd, fmt.Errorf("%s is out of date: %s", s.Describe(), cache.Problem()))
 			} else {
 				c.run.events.Warn(warning.LocalFile.Labelf("%s may be out of date: %s", s.Line, cache.Problem()))

@@ -16,7 +16,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/engine/buildreads"
-	"github.com/hrun-dev/hrun/runner/internal/engine/oldcontent"
+	"github.com/hrun-dev/hrun/runner/internal/engine/stalecaches"
 	"github.com/hrun-dev/hrun/runner/internal/event"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/schedule"
@@ -43,10 +43,10 @@ type Engine struct {
 	LimitText string
 	Accepted  func(host string, name warning.Name) bool // see [event.Emitter]
 
-	HostRecord *hostrecord.Options // see [converge.Config]
-	Leftovers  *Leftovers          // may be nil; needs HostRecord
-	BuildReads *buildreads.Finder  // may be nil; it must be the [program.Watcher] of the builds
-	OldContent *oldcontent.Memory  // may be nil
+	HostRecord  *hostrecord.Options // see [converge.Config]
+	Leftovers   *Leftovers          // may be nil; needs HostRecord
+	BuildReads  *buildreads.Finder  // may be nil; it must be the [program.Watcher] of the builds
+	StaleCaches *stalecaches.Memory // may be nil
 
 	Check   bool
 	Forks   int
@@ -112,10 +112,11 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 	err = b.writeBacks.refuse(cmp.Or(err, b.errAtEnd, b.lostWork()))
 	b.saveDoubtfulRestores()
 	err = b.saveEarlyReads(ctx, err)
-	err = b.reportOldUses(err)
+	err = b.refuseRetry(err)
 	if err != nil {
 		return b.done, err
 	}
+	b.warnOfOldUses()
 	delete(b.facts, program.PastHost) // it covers secrets, and hosts keep a digest of the facts
 	b.forgetUnusedResults()
 	pruning, err := r.settleLeftovers(ctx, b.done, b.facts)

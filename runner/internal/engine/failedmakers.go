@@ -87,7 +87,7 @@ func (c *comparison) usesMadeFiles(ctx context.Context) bool {
 
 // mayReadFiles reports false only for a recipe without source, whose late work is renewed even if it reads nothing.
 func (c *comparison) mayReadFiles() bool {
-	if program.OutlineOf(c.last.Context()).HasSource() || c.access.unseen >= fileaccess.Reads {
+	if program.OutlineOf(c.last.Context()).HasSource() || c.access.unseen != fileaccess.None {
 		return true
 	}
 	defer c.collected.Revert()

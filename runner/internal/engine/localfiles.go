@@ -37,6 +37,7 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	}
 	cacheUsers := c.checkCaches()
 	c.findOldUses()
+	c.noteForRetry()
 	c.collected.EndStage()
 	c.checkObservedCaches(cacheUsers)
 	if len(c.changes) == 0 && c.late.changed == nil && !c.hasReplacedPair() {

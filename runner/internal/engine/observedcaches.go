@@ -99,12 +99,15 @@ func (c *comparison) checkObservedCache(cache buildreads.Cache, users []stepid.S
 			stale = append(stale, c.caches.watch.Outdating(s.Texts, cache.StagesBefore)...)
 		}
 	}
-	for _, path := range slices.Concat(changed, stale) {
-		c.oldUses.noteReported(paths.Real(path), needsNew && slices.Contains(stale, path))
+	for _, path := range changed {
+		c.oldUses.reported[paths.Real(path)] = true
 	}
 	problem := cache.Cause + " " + cachedfile.OnlyOnce
 	switch {
 	case len(stale) > 0 && needsNew:
+		for _, path := range slices.Compact(slices.Sorted(slices.Values(stale))) {
+			c.noteStaleCache(path, users)
+		}
 		c.errAtEnd = cmp.Or(c.errAtEnd, fmt.Errorf("the content of %s is out of date: %s", slices.Min(stale), problem))
 	case len(changed) > 0:
 		c.run.events.Warn(warning.LocalFile.Labelf("the content of %s may be out of date: %s", slices.Min(changed), problem))

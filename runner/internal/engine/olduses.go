@@ -2,69 +2,59 @@ package engine
 
 import (
 	"cmp"
-	"fmt"
-	"maps"
 	"slices"
 	"sync"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/cachedfile"
+	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
-	"github.com/hrun-dev/hrun/runner/internal/engine/oldcontent"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 // A program can keep a file in ways that no build shows: in a parameter, with go:embed, or in a cache that it has
 // filled earlier. So the steps that have run are also compared with the files that the local tasks name.
 //
-// Invariant: the run warns if a step has the old content of such a file. It does not fail, since that may be a
-// backup, unless an earlier run of the client has failed for the same step.
+// Invariant: the run warns if a step has the whole old content of such a file. It does not fail, since that may
+// be a backup.
 
 // oldUses is what a run knows of those steps.
 type oldUses struct {
-	earlier oldcontent.Uses // of the client's other runs
-	found   oldcontent.Uses
-
-	// The lines and the real paths that the checks of caches have reported. True if the run fails for one.
-	reported map[string]bool
+	found    []oldUse
+	reported map[string]bool // the lines and the real paths that the checks of caches have named
 }
 
-func newOldUses(memory *oldcontent.Memory) oldUses {
-	return oldUses{earlier: memory.Recall(), found: oldcontent.Uses{}, reported: map[string]bool{}}
+type oldUse struct {
+	line string
+	file cachedfile.Original
 }
 
-func (o *oldUses) noteReported(lineOrPath string, fails bool) {
-	o.reported[lineOrPath] = o.reported[lineOrPath] || fails
-}
+func newOldUses() oldUses { return oldUses{reported: map[string]bool{}} }
 
 // findOldUses follows a stage, and [comparison.checkCaches].
 func (c *comparison) findOldUses() {
 	o, watch := &c.oldUses, &c.caches.watch
-	defer o.found.DropRestored()
-	hasChanges := c.caches.written && watch.HasChanges()
-	if !hasChanges && len(o.earlier) == 0 {
+	o.found = slices.DeleteFunc(o.found, func(u oldUse) bool { return u.file.IsCurrent() })
+	if !c.caches.written || !watch.HasChanges() {
 		return
 	}
-	writes := c.inputWrites()
-	ran := slices.DeleteFunc(c.used(c.stepsRun()), func(s stepid.Step) bool { return s.Rescues || !c.hasReached(s) })
 	outputs := sync.OnceValue(c.outputs)
-	seen := map[string]bool{} // hosts often have the same step
 	find := func(s stepid.Step, stages int) {
-		key := cacheKey(s)
-		if seen[key] {
+		line := cmp.Or(s.YAMLLine, s.Line)
+		task, _ := s.FileUse.Task.(tasks.Task)
+		isKnown := slices.ContainsFunc(o.found, func(u oldUse) bool { return u.line == line })
+		if isKnown || localuse.CopiesLocalFiles(task) { // those test their own files
 			return
 		}
-		seen[key] = true
-		use, known := o.earlier[key]
-		if !known && hasChanges {
-			use = oldcontent.Use{Line: cmp.Or(s.YAMLLine, s.Line)}
-			use.File, known = watch.OnlySourceOf(s.Texts, stages, outputs)
-		}
-		if known {
-			o.found[key] = use
+		file, found := watch.SourceOf(cachedfile.Use{Texts: s.Texts, WritesFile: localuse.WritesWholeFiles(task), Stages: stages}, outputs)
+		if found {
+			o.found = append(o.found, oldUse{line, file})
 		}
 	}
-	for _, s := range c.following(writes, ran) {
+	ran := c.stepsReached()
+	for _, s := range c.following(c.inputWrites(), ran) {
 		find(s, c.at+1)
 	}
 	for _, s := range ran {
@@ -97,33 +87,24 @@ func (c *comparison) outputs() (texts []string) {
 	return texts
 }
 
-// reportOldUses ends a run. It takes its error, which may be nil, and returns the one that it has then.
-func (b *builder) reportOldUses(err error) error {
-	o := &b.oldUses
-	for _, key := range slices.Sorted(maps.Keys(o.found)) {
-		use := o.found[key]
-		path := use.File.Path()
-		failsForLine, hasLine := o.reported[use.Line]
-		failsForPath, hasPath := o.reported[path]
-		switch {
-		case use.Refused:
-			err = cmp.Or(err, fmt.Errorf("%s still has the old content of %s, for which an earlier run has failed; "+
-				"read the file each time; to send the old content on purpose, use a new runner.Client", use.Line, path))
-		case hasLine || hasPath:
-			use.Refused = failsForLine || failsForPath
-			o.found[key] = use
-		case err == nil && len(b.rewritten) == 0 && b.late.counted == nil:
+// warnOfOldUses ends a run.
+func (b *builder) warnOfOldUses() {
+	for _, use := range b.oldUses.found {
+		path := use.file.Path()
+		if !b.oldUses.reported[use.line] && !b.oldUses.reported[path] {
 			b.run.events.Warn(warning.LocalFile.Labelf("%s has the old content of %s; "+
-				"unless that is intended, read the file in each Build, after you have added the stage that changes it", use.Line, path))
+				"unless that is intended, read the file in each Build, after you have added the stage that changes it", use.line, path))
 		}
 	}
-	b.run.engine.OldContent.Add(o.found)
-	return err
 }
 
-func (c *comparison) hasReached(s stepid.Step) bool {
-	h := c.run.fleet.Lookup(s.Host)
-	return c.run.fleet.Selected(s.Host) && (h == nil || !h.Failed() || c.use[s.Host].Reached(s))
+// stepsReached is like [comparison.stepsRun], without rescues and the steps that a host has not tried.
+func (c *comparison) stepsReached() []stepid.Step {
+	return slices.DeleteFunc(c.used(c.stepsRun()), func(s stepid.Step) bool {
+		h := c.run.fleet.Lookup(s.Host)
+		stoppedEarlier := h != nil && h.Failed() && !c.use[s.Host].Reached(s)
+		return s.Rescues || stoppedEarlier || !c.run.fleet.Selected(s.Host)
+	})
 }
 
 // following returns the steps that come after some writes of the stage, other than those writes.

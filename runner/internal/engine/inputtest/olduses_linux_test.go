@@ -75,7 +75,6 @@ func TestOldContentWarnsWhereverItComesFrom(t *testing.T) {
 			shop := newSite(t, rewrite, stages)
 			cached = library.Cached(shop.dir + "/app")
 			shop.expectOldUses(1)
-			shop.expectOldUses(1) // although this run changes no file
 		})
 	}
 }
@@ -89,6 +88,10 @@ func TestOldContentWithAnotherSourceDoesNotWarn(t *testing.T) {
 		"an unchanged file": {"printf old >app; printf new >other", func(s *site, p *recipes.Play) error {
 			s.addBuild(p)
 			return s.send(p, "old")
+		}},
+		"a plain word": {rewrite, func(s *site, p *recipes.Play) error {
+			s.addBuild(p)
+			return s.send(p, "keep = old")
 		}},
 		"a step before the change": {rewrite, func(s *site, p *recipes.Play) error {
 			p.AddError(s.send(p, "old"))
@@ -155,8 +158,9 @@ func TestOldContentWithAnotherSourceDoesNotWarn(t *testing.T) {
 func TestRetryWithTheSameCacheFailsAgain(t *testing.T) {
 	t.Run("in a library", func(t *testing.T) {
 		var cached func() string
-		shop := newSite(t, rewrite, func(s *site, p *recipes.Play) error {
+		shop := newSite(t, "[ -e previous ] || cp app previous; "+rewrite, func(s *site, p *recipes.Play) error {
 			s.addBuild(p)
+			p.AddError(on(p, "web", func(h *recipes.Host) { h.Do(file.Content{Path: s.dir + "/constant", Body: "old"}) }))
 			return s.send(p, cached())
 		})
 		cached = library.Cached(shop.dir + "/app")
@@ -165,6 +169,8 @@ func TestRetryWithTheSameCacheFailsAgain(t *testing.T) {
 		shop.expectFailure(t.Context(), "still has the old content")
 		cached = library.Cached(shop.dir + "/app")
 		shop.expectSuccess(t.Context(), "new")
+		cached = func() string { return "old" } // a deliberate rollback
+		shop.expectSuccess(t.Context(), "old")
 	})
 	t.Run("in the recipe", func(t *testing.T) {
 		var once sync.Once

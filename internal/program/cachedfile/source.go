@@ -1,0 +1,92 @@
+package cachedfile
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/localos/paths"
+)
+
+// This file finds the old content of a file in a step. Without a known cache, a single word of it is no evidence.
+
+const (
+	minUnique   = 32       // bytes; a step does not have so long a text by chance
+	maxSearched = 64 << 10 // bytes of a text in which to look for a shorter one
+)
+
+// Use is a step that has run.
+type Use struct {
+	Texts      []string
+	WritesFile bool // one of the texts is the whole content of a file
+	Stages     int  // only a change within that many counts
+}
+
+// HasChanges reports whether any file differs from its first version, as of the last Refresh.
+func (w *Watch) HasChanges() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return slices.ContainsFunc(slices.Collect(maps.Values(w.files)), (*watched).changed)
+}
+
+// SourceOf returns the first version of a file, if a step has all of that or its digest, and nothing of the new
+// one. It ignores a file whose old content may have come from a copy, or from one of some other texts.
+func (w *Watch) SourceOf(u Use, others func() []string) (Original, bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	var names []string
+	for name, f := range w.files {
+		if f.changed() && f.changedAt <= u.Stages && f.first.isWholeIn(u) && !f.hasNew(u.Texts) {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	for _, name := range names {
+		f := w.files[name]
+		isCopy := func(other *watched) bool { return other.latest.sum == f.first.sum }
+		if !slices.ContainsFunc(slices.Collect(maps.Values(w.files)), isCopy) && !f.isQuotedIn(others()) {
+			return f.original(name), true
+		}
+	}
+	return Original{}, false
+}
+
+// OriginalIn returns the first version of a watched file, if some texts have any of that and nothing of the new one.
+func (w *Watch) OriginalIn(texts []string, path string) (Original, bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	realPath := paths.Real(path)
+	for name, f := range w.files {
+		if !f.changed() || paths.Real(name) != realPath {
+			continue
+		}
+		hasOld := f.isQuotedIn(texts) || containsAny(texts, f.lost)
+		if hasOld && !f.hasNew(texts) {
+			return f.original(name), true
+		}
+	}
+	return Original{}, false
+}
+
+func (f *watched) original(name string) Original {
+	return Original{paths.Real(name), f.first.stamp, f.first.sum}
+}
+
+// isWholeIn ignores a short text without a digit, unless the step writes just that. It also ignores a version
+// number within a path, where it often names an earlier release.
+func (v version) isWholeIn(u Use) bool {
+	if v.text == "" {
+		return false
+	}
+	isRare := isDistinctive(v.text) || len(v.text) >= minUnique
+	if (isRare || u.WritesFile) && v.isAmong(u.Texts) {
+		return true
+	}
+	return slices.ContainsFunc(u.Texts, func(text string) bool {
+		if len(text) > len(v.text)+maxSearched {
+			return false
+		}
+		isPath := strings.HasPrefix(text, "/") && !strings.ContainsAny(text, " \n")
+		return strings.Contains(text, v.sum[:shortSum]) || isRare && !isPath && contains(text, v.text)
+	})
+}
