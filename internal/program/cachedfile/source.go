@@ -17,9 +17,9 @@ const (
 
 // Use is a step that has run.
 type Use struct {
-	Texts      []string
-	WritesFile bool // one of the texts is the whole content of a file
-	Stages     int  // only a change within that many counts
+	Texts  []string
+	Body   string // of the file that it writes, if any
+	Stages int    // only a change within that many counts
 }
 
 // HasChanges reports whether any file differs from its first version, as of the last Refresh.
@@ -79,7 +79,7 @@ func (v version) isWholeIn(u Use) bool {
 		return false
 	}
 	isRare := isDistinctive(v.text) || len(v.text) >= minUnique
-	if (isRare || u.WritesFile) && v.isAmong(u.Texts) {
+	if strings.TrimSpace(u.Body) == v.text || isRare && v.isAmong(u.Texts) {
 		return true
 	}
 	return slices.ContainsFunc(u.Texts, func(text string) bool {

@@ -38,7 +38,10 @@ func TestSourceOfNeedsTheWholeOldContent(t *testing.T) {
 		watch.Add([]string{path})
 		write("1.5.0")
 		watch.Refresh(nil, 1)
-		use := cachedfile.Use{Texts: []string{c.text}, WritesFile: c.writesFile, Stages: 1}
+		use := cachedfile.Use{Texts: []string{c.text}, Stages: 1}
+		if c.writesFile {
+			use.Body = c.text
+		}
 		_, found := watch.SourceOf(use, func() []string { return nil })
 		if found != c.found {
 			t.Errorf("%+v: found is %t", c, found)

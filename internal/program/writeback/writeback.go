@@ -59,6 +59,9 @@ func Of(t tasks.Task) File {
 	return File{}
 }
 
+// Body returns the content, which may be a secret.
+func (f File) Body() string { return f.body }
+
 // IsEmpty reports whether the content is empty.
 func (f File) IsEmpty() bool { return f.body == "" }
 

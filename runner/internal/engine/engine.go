@@ -113,10 +113,10 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 	b.saveDoubtfulRestores()
 	err = b.saveEarlyReads(ctx, err)
 	err = b.refuseRetry(err)
+	b.warnOfOldUses()
 	if err != nil {
 		return b.done, err
 	}
-	b.warnOfOldUses()
 	delete(b.facts, program.PastHost) // it covers secrets, and hosts keep a digest of the facts
 	b.forgetUnusedResults()
 	pruning, err := r.settleLeftovers(ctx, b.done, b.facts)

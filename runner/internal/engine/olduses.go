@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program/cachedfile"
 	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/internal/program/writeback"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -48,7 +49,7 @@ func (c *comparison) findOldUses() {
 		if isKnown || localuse.CopiesLocalFiles(task) { // those test their own files
 			return
 		}
-		file, found := watch.SourceOf(cachedfile.Use{Texts: s.Texts, WritesFile: localuse.WritesWholeFiles(task), Stages: stages}, outputs)
+		file, found := watch.SourceOf(cachedfile.Use{Texts: s.Texts, Body: writeback.Of(task).Body(), Stages: stages}, outputs)
 		if found {
 			o.found = append(o.found, oldUse{line, file})
 		}
@@ -87,8 +88,11 @@ func (c *comparison) outputs() (texts []string) {
 	return texts
 }
 
-// warnOfOldUses ends a run.
+// warnOfOldUses ends a run, unless that has failed for a local file anyway.
 func (b *builder) warnOfOldUses() {
+	if b.errAtEnd != nil || b.stale != nil {
+		return
+	}
 	for _, use := range b.oldUses.found {
 		path := use.file.Path()
 		if !b.oldUses.reported[use.line] && !b.oldUses.reported[path] {

@@ -47,6 +47,9 @@ func (c *comparison) noteStaleCache(path string, steps []stepid.Step) {
 // refuseRetry ends a run. It takes its error, which may be nil, and returns the one that it has then.
 func (b *builder) refuseRetry(err error) error {
 	memory := b.run.engine.StaleCaches
+	for path := range b.observed.files { // this run has filled the cache again
+		memory.Forget(paths.Real(path))
+	}
 	repeated := memory.Repeated(b.retries.ran)
 	for _, r := range b.retries.refused {
 		memory.Add(r)

@@ -172,6 +172,32 @@ func TestRetryWithTheSameCacheFailsAgain(t *testing.T) {
 		cached = func() string { return "old" } // a deliberate rollback
 		shop.expectSuccess(t.Context(), "old")
 	})
+	t.Run("in a loop", func(t *testing.T) {
+		var cached func() string
+		shop := newSite(t, rewrite, func(s *site, p *recipes.Play) error {
+			s.addBuild(p)
+			return on(p, "web", func(h *recipes.Host) {
+				for name, body := range map[string]string{"out": cached(), "other": "steady"} {
+					h.Do(file.Content{Path: s.dir + "/" + name, Body: body})
+				}
+			})
+		})
+		cached = library.Cached(shop.dir + "/app")
+		shop.expectFailure(t.Context(), "is out of date")
+		shop.expectFailure(t.Context(), "still has the old content")
+	})
+	t.Run("unless it is filled again", func(t *testing.T) {
+		var cached func() string
+		shop := newSite(t, rewrite, func(s *site, p *recipes.Play) error {
+			s.addBuild(p)
+			p.AddError(on(p, "web", func(h *recipes.Host) { h.Do(file.Content{Path: s.dir + "/constant", Body: "old"}) }))
+			return s.send(p, strings.ToUpper(cached()))
+		})
+		cached = library.Cached(shop.dir + "/app")
+		shop.expectFailure(t.Context(), "is out of date")
+		cached = library.Cached(shop.dir + "/app")
+		shop.expectSuccess(t.Context(), "NEW")
+	})
 	t.Run("in the recipe", func(t *testing.T) {
 		var once sync.Once
 		var kept []byte

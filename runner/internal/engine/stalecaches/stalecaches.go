@@ -26,15 +26,20 @@ func (s Steps) Add(steps []stepid.Step) {
 	}
 }
 
-// compare reports whether a later run has steps from any of these lines, and whether one of those is new.
-func (s Steps) compare(later Steps) (overlaps, differs bool) {
-	for line, known := range s {
+// compare reports whether a later run has any of these steps, and whether it has another in place of one. A further
+// step on a line is not enough for that, since a loop or another host may add it.
+func (s Steps) compare(later Steps) (repeats, replaces bool) {
+	for line, sums := range s {
+		shared := 0
 		for sum := range later[line] {
-			overlaps = true
-			differs = differs || !known[sum]
+			if sums[sum] {
+				shared++
+			}
 		}
+		repeats = repeats || shared > 0
+		replaces = replaces || shared < len(sums) && shared < len(later[line])
 	}
-	return overlaps, differs
+	return repeats, replaces
 }
 
 // Refusal is why a run has failed.
@@ -63,6 +68,16 @@ func (m *Memory) Add(r Refusal) {
 	m.byPath[r.File.Path()] = r
 }
 
+// Forget removes the refusal for a real path, if there is one.
+func (m *Memory) Forget(path string) {
+	if m == nil {
+		return
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	delete(m.byPath, path)
+}
+
 // IsEmpty reports whether it has no refusal.
 func (m *Memory) IsEmpty() bool {
 	if m == nil {
@@ -74,7 +89,7 @@ func (m *Memory) IsEmpty() bool {
 }
 
 // Repeated takes the steps of a run, and returns the sorted paths whose refusal still holds for those. It forgets
-// a refusal once one of its lines has other content, or its file has the old content again.
+// a refusal once one of its steps has other content, or its file has the old content again.
 func (m *Memory) Repeated(ran Steps) (paths []string) {
 	if m == nil {
 		return nil
@@ -83,12 +98,11 @@ func (m *Memory) Repeated(ran Steps) (paths []string) {
 	defer m.mu.Unlock()
 	for _, path := range slices.Sorted(maps.Keys(m.byPath)) {
 		r := m.byPath[path]
-		overlaps, differs := r.Steps.compare(ran)
+		repeats, replaces := r.Steps.compare(ran)
 		switch {
-		case !overlaps:
-		case differs || r.File.IsCurrent():
+		case replaces, repeats && r.File.IsCurrent():
 			delete(m.byPath, path)
-		default:
+		case repeats:
 			paths = append(paths, path)
 		}
 	}
