@@ -86,3 +86,25 @@ func TestAPlayMayHaveNoHostLeft(t *testing.T) {
 		}
 	}
 }
+
+func TestAHostMayHaveJoinedAPlay(t *testing.T) {
+	for subject, task := range map[string]string{
+		"x":            "{set_fact: {x: set}, delegate_to: h, delegate_facts: true, when: inventory_hostname == 'g'}",
+		"hostvars.g.x": "{set_fact: {x: set}}",
+	} {
+		site, load := project(t, map[string]string{
+			"group_vars/all.yml": "x: base",
+			"site.yml": "- {hosts: g, gather_facts: false, tasks: [{group_by: {key: extra}, when: \"lookup('pipe', 'true') == ''\"}]}\n" +
+				"- {hosts: 'h,extra', gather_facts: false, tasks: [" + task + "]}\n" +
+				"- {hosts: h, gather_facts: false, tasks: [{name: P, debug: {}}]}",
+		})
+		answer, err := explain.Ask(t.Context(), explain.Question{Inventory: load(), Playbook: site, Host: "h", Subject: subject, Task: "P"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		known, isOpen := statedAt(answer, "P")
+		if !isOpen || len(known) > 0 {
+			t.Errorf("after %s, explain states %q for %s", task, known, subject)
+		}
+	}
+}

@@ -138,6 +138,7 @@ func TestStatedValuesInRareProjects(t *testing.T) {
 		"an unknown role runs once for all":       1368,
 		"a later batch delegates a fact":          1501,
 		"end_play follows a failure":              1791,
+		"a host may have joined the play":         510741,
 		"the first host skips an include":         902179,
 	} {
 		t.Run(name, func(t *testing.T) { compareWithRun(t, generate(seed)) })

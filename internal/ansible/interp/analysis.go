@@ -56,7 +56,7 @@ type Analysis struct {
 	mayBeDown map[string]bool // the hosts that may have failed in earlier plays
 	repeating bool            // see [Analysis.repeat]
 
-	mayBeReordered bool // a host may have joined a group, which can change its place in the inventory
+	mayHaveJoined map[string]bool // the hosts that may be in a further group, which can change their place in the inventory
 
 	*analyzedPlay
 }
@@ -104,6 +104,7 @@ type guardedScope struct {
 func (r *Run) NewAnalysis(host string, filter program.Filter) *Analysis {
 	s := &Analysis{run: r, host: host, filter: filter, applied: map[string]int{}, groupVars: map[string]map[string]value.Layer{}}
 	s.mayBeDown = map[string]bool{}
+	s.mayHaveJoined = map[string]bool{}
 	s.Analysis = r.vars.Analysis(s.catchUp)
 	return s
 }
@@ -192,7 +193,7 @@ func (s *Analysis) meetPeers(cause string) {
 	w.batch.lists()
 	k := keyword.Evaluator{View: w.view()}
 	order := k.Text(w.tree.Order)
-	isShuffled := order == "shuffle" || s.mayBeReordered && !strings.HasSuffix(order, "sorted")
+	isShuffled := order == "shuffle" || len(s.mayHaveJoined) > 0 && !strings.HasSuffix(order, "sorted")
 	s.peers = peers{several: len(s.hosts) > 1, lists: w.batch.hostLists, unordered: w.free || isShuffled, unlisted: cause != ""}
 	s.UnknownHosts = cause
 	s.Changed()
@@ -238,7 +239,7 @@ func (s *Analysis) sections(at guardedScope) error {
 }
 
 // hostsOf returns the hosts of a play, and what else they depend on, or "". If the analysis's own may or
-// may not be among them, it is included, and there is a guard.
+// may not be among them, it is included, and there is a guard. The others that may have joined are included too.
 func (s *Analysis) hostsOf(p *Play) (hosts []string, cause string, doubt *guard) {
 	k := keyword.Evaluator{View: p.view()}
 	pattern := strings.Join(k.Strings(p.tree.Hosts), ",")
@@ -254,6 +255,9 @@ func (s *Analysis) hostsOf(p *Play) (hosts []string, cause string, doubt *guard)
 		}
 	}
 	isListed := slices.Contains(hosts, s.host)
+	if cause != "" {
+		hosts = s.withPossibleMembers(hosts)
+	}
 	if cause == "" || isListed && !strings.ContainsAny(pattern, "![") { // groups only grow
 		return hosts, cause, nil
 	}

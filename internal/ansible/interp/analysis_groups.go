@@ -128,6 +128,16 @@ func (s *Analysis) mayAddVariables(c *call, given *jinja.Dict, cause string) (ho
 
 func (s *Analysis) mayJoin(host, pattern, cause string) {
 	s.MayRegroup(pattern, cause)
-	s.mayBeReordered = true
+	s.mayHaveJoined[host] = true
 	s.apply(host, &vars.Setter{}, func(st vars.State) vars.State { return st.WithUnknownGroups(pattern, cause) })
+}
+
+// withPossibleMembers adds the other hosts that may have joined a group, since they can define variables for any host.
+func (s *Analysis) withPossibleMembers(hosts []string) []string {
+	others := maps.Clone(s.mayHaveJoined)
+	delete(others, s.host)
+	for _, host := range hosts {
+		delete(others, host)
+	}
+	return slices.Concat(hosts, slices.Sorted(maps.Keys(others)))
 }

@@ -86,7 +86,7 @@ func (s *Analysis) leaders(t *project.Task, at guardedScope) ([]string, guardedS
 func (s *Analysis) mayLead(at guardedScope) []string {
 	allArrive := !at.others && len(at.settled())+len(s.endings) == 0
 	switch {
-	case !allArrive || s.peers.unordered:
+	case !allArrive || s.peers.unordered || s.peers.unlisted:
 		return s.hosts
 	case !s.peers.missing && s.w.Serial == nil:
 		return s.hosts[:1]
