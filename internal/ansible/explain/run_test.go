@@ -138,6 +138,7 @@ func TestStatedValuesInRareProjects(t *testing.T) {
 		"an unknown role runs once for all":       1368,
 		"a later batch delegates a fact":          1501,
 		"end_play follows a failure":              1791,
+		"an unknown role adds a host":             700063,
 		"a host may have joined the play":         510741,
 		"the first host skips an include":         902179,
 	} {

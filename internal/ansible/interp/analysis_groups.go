@@ -132,6 +132,17 @@ func (s *Analysis) mayJoin(host, pattern, cause string) {
 	s.apply(host, &vars.Setter{}, func(st vars.State) vars.State { return st.WithUnknownGroups(pattern, cause) })
 }
 
+// mayAddAnyHost accounts for unknown tasks that may call add_host, which can also give variables to a host outside the play.
+func (s *Analysis) mayAddAnyHost(t *project.Task, cause string) {
+	s.MayRegroup("*", cause)
+	s.peers.mayBeMissing()
+	s.UnknownHosts = cause
+	if !s.member[s.host] {
+		s.apply(s.host, &vars.Setter{Level: t.Module, Place: t.Place}, anyName(vars.AsSet, cause))
+	}
+	s.Changed()
+}
+
 // withPossibleMembers adds the other hosts that may have joined a group, since they can define variables for any host.
 func (s *Analysis) withPossibleMembers(hosts []string) []string {
 	others := maps.Clone(s.mayHaveJoined)

@@ -150,7 +150,7 @@ func (s *Analysis) followOnce(c *call, at guardedScope) error {
 	case isUnknown(err):
 		at.others = at.others && t.Loop != nil // what runs once there also sets variables on the hosts that skip it
 		s.mayDoAnything(t, at, causeOf(err))
-		s.MayRegroup("*", causeOf(err))
+		s.mayAddAnyHost(t, causeOf(err))
 	case s.writes.anywhere != "": // it may be there in a run
 		s.mayDoAnything(t, at, s.writes.anywhere)
 	}
