@@ -8,11 +8,12 @@ import (
 	"github.com/hrun-dev/hrun/internal/localos/paths"
 )
 
-// This file finds the old content of a file in a step. Without a known cache, a single word of it is no evidence.
+// This file looks for a file's old content in a step. Unless the recipe is known to cache the file, the step must
+// contain all of it, since a single word can match by chance.
 
 const (
-	minUnique   = 32       // bytes; a step does not have so long a text by chance
-	maxSearched = 64 << 10 // bytes of a text in which to look for a shorter one
+	minUnique   = 32       // bytes; a text this long is unlikely to match by chance
+	maxSearched = 64 << 10 // bytes; a text that exceeds the file by more is not searched
 )
 
 // Use is a step that has run.

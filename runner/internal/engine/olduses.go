@@ -88,7 +88,7 @@ func (c *comparison) outputs() (texts []string) {
 	return texts
 }
 
-// warnOfOldUses ends a run, unless that has failed for a local file anyway.
+// warnOfOldUses is called at the end of a run. It does nothing if one of the engine's own checks has failed the run.
 func (b *builder) warnOfOldUses() {
 	if b.errAtEnd != nil || b.stale != nil {
 		return

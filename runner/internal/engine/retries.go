@@ -44,7 +44,8 @@ func (c *comparison) noteStaleCache(path string, steps []stepid.Step) {
 	}
 }
 
-// refuseRetry ends a run. It takes its error, which may be nil, and returns the one that it has then.
+// refuseRetry is called at the end of a run, and updates the client's memory. It returns err if that is not nil, and
+// otherwise an error if the run has repeated a step that was refused.
 func (b *builder) refuseRetry(err error) error {
 	memory := b.run.engine.StaleCaches
 	for path := range b.observed.files { // this run has filled the cache again
