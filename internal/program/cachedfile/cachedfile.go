@@ -79,6 +79,13 @@ func (w *Watch) Add(paths []string) {
 	}
 }
 
+// Follow is like Add, for a file of any size that a recipe has read.
+func (w *Watch) Follow(path string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.add(path)
+}
+
 func (w *Watch) add(name string) {
 	if w.files == nil {
 		w.files = map[string]*watched{}
@@ -207,7 +214,11 @@ func (f *watched) changed() bool { return f.latest.sum != f.first.sum }
 
 func (f *watched) isIrregular() bool { return f.latest.sum == "" && !f.latest.missing }
 
-// isQuotedIn reports whether some texts have the old content.
+func (f *watched) hasOld(texts []string) bool {
+	return containsAny(texts, f.lost) || f.first.isAmong(texts)
+}
+
+// isQuotedIn is like hasOld, but ignores a very short content within a longer text.
 func (f *watched) isQuotedIn(texts []string) bool {
 	return f.first.isAmong(texts) || slices.ContainsFunc(f.lost, func(mark string) bool { return Quotes(texts, mark) })
 }
@@ -223,7 +234,7 @@ func (f *watched) judge(c Cache, key string, texts []string) Verdict {
 	case !f.changed():
 		return Current
 	}
-	hasOld, hasNew := containsAny(texts, f.lost) || f.first.isAmong(texts), f.hasNew(texts)
+	hasOld, hasNew := f.hasOld(texts), f.hasNew(texts)
 	sum, seen := f.builtWith[key]
 	outdated := seen && sum != f.latest.sum // a digest looks like a use of an unchanged part
 	switch {

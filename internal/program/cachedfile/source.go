@@ -4,8 +4,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-
-	"github.com/hrun-dev/hrun/internal/localos/paths"
 )
 
 // This file looks for a file's old content in a step. Unless the recipe is known to cache the file, the step must
@@ -30,9 +28,9 @@ func (w *Watch) HasChanges() bool {
 	return slices.ContainsFunc(slices.Collect(maps.Values(w.files)), (*watched).changed)
 }
 
-// SourceOf returns the first version of a file, if a step has all of that or its digest, and nothing of the new
+// SourceOf returns a changed file, if a step has all of its first version or the digest, and nothing of the new
 // one. It ignores a file whose old content may have come from a copy, or from one of some other texts.
-func (w *Watch) SourceOf(u Use, others func() []string) (Original, bool) {
+func (w *Watch) SourceOf(u Use, others func() []string) (Change, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	var names []string
@@ -46,31 +44,10 @@ func (w *Watch) SourceOf(u Use, others func() []string) (Original, bool) {
 		f := w.files[name]
 		isCopy := func(other *watched) bool { return other.latest.sum == f.first.sum }
 		if !slices.ContainsFunc(slices.Collect(maps.Values(w.files)), isCopy) && !f.isQuotedIn(others()) {
-			return f.original(name), true
+			return f.change(name), true
 		}
 	}
-	return Original{}, false
-}
-
-// OriginalIn returns the first version of a watched file, if some texts have any of that and nothing of the new one.
-func (w *Watch) OriginalIn(texts []string, path string) (Original, bool) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	realPath := paths.Real(path)
-	for name, f := range w.files {
-		if !f.changed() || paths.Real(name) != realPath {
-			continue
-		}
-		hasOld := f.isQuotedIn(texts) || containsAny(texts, f.lost)
-		if hasOld && !f.hasNew(texts) {
-			return f.original(name), true
-		}
-	}
-	return Original{}, false
-}
-
-func (f *watched) original(name string) Original {
-	return Original{paths.Real(name), f.first.stamp, f.first.sum}
+	return Change{}, false
 }
 
 // isWholeIn ignores a short text without a digit, unless the step writes just that. It also ignores a version

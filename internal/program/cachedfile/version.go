@@ -77,12 +77,6 @@ func (o Original) Outdated() bool {
 	return !now.missing && now.sum != o.sum
 }
 
-// IsCurrent reports whether the file exists, and has that content.
-func (o Original) IsCurrent() bool { return o.sum != "" && read(o.path).sum == o.sum }
-
-// Path returns that of the file.
-func (o Original) Path() string { return o.path }
-
 // marks returns texts that can come from this version, but not from another: its digest, its content and its words.
 func (v version) marks(other version) (all []string) {
 	if v.sum == "" {

@@ -83,7 +83,7 @@ func (c *comparison) checkCaches() (users []stepid.Step) {
 		if !c.caches.written {
 			steps = c.after(writes, steps)
 		}
-		users = slices.DeleteFunc(c.used(steps), func(s stepid.Step) bool { return !c.run.fleet.Selected(s.Host) })
+		users = slices.DeleteFunc(c.used(steps), c.isOutsideLimit)
 		c.checkCachedSteps(all, users)
 	}
 	c.caches.written = true

@@ -49,6 +49,7 @@ func (b *builder) watchObservedCaches() {
 		for path := range cache.Files {
 			if b.observed.files[path] == nil {
 				b.observed.files[path] = &heldFile{Original: cachedfile.OriginalOf(path)}
+				b.caches.watch.Follow(path) // for a retry
 			}
 		}
 	}

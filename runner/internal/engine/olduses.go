@@ -29,7 +29,7 @@ type oldUses struct {
 
 type oldUse struct {
 	line string
-	file cachedfile.Original
+	file cachedfile.Change
 }
 
 func newOldUses() oldUses { return oldUses{reported: map[string]bool{}} }
@@ -37,7 +37,7 @@ func newOldUses() oldUses { return oldUses{reported: map[string]bool{}} }
 // findOldUses follows a stage, and [comparison.checkCaches].
 func (c *comparison) findOldUses() {
 	o, watch := &c.oldUses, &c.caches.watch
-	o.found = slices.DeleteFunc(o.found, func(u oldUse) bool { return u.file.IsCurrent() })
+	o.found = slices.DeleteFunc(o.found, func(u oldUse) bool { return u.file.Refreshed().IsUndone() })
 	if !c.caches.written || !watch.HasChanges() {
 		return
 	}
@@ -107,7 +107,7 @@ func (c *comparison) stepsReached() []stepid.Step {
 	return slices.DeleteFunc(c.used(c.stepsRun()), func(s stepid.Step) bool {
 		h := c.run.fleet.Lookup(s.Host)
 		stoppedEarlier := h != nil && h.Failed() && !c.use[s.Host].Reached(s)
-		return s.Rescues || stoppedEarlier || !c.run.fleet.Selected(s.Host)
+		return s.Rescues || stoppedEarlier || c.isOutsideLimit(s)
 	})
 }
 

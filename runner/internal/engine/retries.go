@@ -3,44 +3,53 @@ package engine
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/runner/internal/engine/stalecaches"
 )
 
-// Invariant: if a run has failed for a cache, and some steps have shown the old content, a later run of the same
-// client fails for the same steps; see package stalecaches.
+// Invariant: if a run has failed for a cache whose file is known, a later run of the same client fails for the
+// same steps; see package stalecaches.
 
 // retries is what a run compares with earlier ones, and leaves for later ones.
 type retries struct {
-	ran     stalecaches.Steps              // only if an earlier run has failed
+	ran     stalecaches.Run                // only if an earlier run has failed
 	refused map[string]stalecaches.Refusal // by path
 }
 
 func newRetries() retries {
-	return retries{ran: stalecaches.Steps{}, refused: map[string]stalecaches.Refusal{}}
+	return retries{refused: map[string]stalecaches.Refusal{}}
 }
 
 // noteForRetry follows a stage.
 func (c *comparison) noteForRetry() {
-	if !c.run.engine.StaleCaches.IsEmpty() {
-		c.retries.ran.Add(c.stepsReached())
+	if c.run.engine.StaleCaches.IsEmpty() {
+		return
 	}
+	ran := &c.retries.ran
+	ran.Listed = append(ran.Listed, slices.DeleteFunc(c.stepsRun(), c.isOutsideLimit)...)
+	ran.Reached = append(ran.Reached, c.stepsReached()...)
 }
+
+func (c *comparison) isOutsideLimit(s stepid.Step) bool { return !c.run.fleet.Selected(s.Host) }
 
 // noteStaleCache takes a file for which the run fails, and the steps that may have used it.
 func (c *comparison) noteStaleCache(path string, steps []stepid.Step) {
+	file, changed := c.caches.watch.ChangeOf(path)
+	if !changed {
+		return
+	}
+	refusal, known := c.retries.refused[file.Path()]
+	if !known {
+		refusal = stalecaches.NewRefusal(file)
+		c.retries.refused[file.Path()] = refusal
+	}
 	for _, s := range steps {
-		file, found := c.caches.watch.OriginalIn(s.Texts, path)
-		if !found {
-			continue
+		if !s.Rescues {
+			refusal.Add(s)
 		}
-		key := paths.Real(path)
-		if _, known := c.retries.refused[key]; !known {
-			c.retries.refused[key] = stalecaches.Refusal{File: file, Steps: stalecaches.Steps{}}
-		}
-		c.retries.refused[key].Steps.Add([]stepid.Step{s})
 	}
 }
 
@@ -58,6 +67,6 @@ func (b *builder) refuseRetry(err error) error {
 	if len(repeated) == 0 {
 		return err
 	}
-	return cmp.Or(err, fmt.Errorf("the recipe still has the old content of %s, for which an earlier run has failed; "+
-		"read the file each time; to send the old content on purpose, use a new runner.Client", repeated[0]))
+	return cmp.Or(err, fmt.Errorf("an earlier run has failed for the old content of %s, and this one has the same steps; "+
+		"read the file each time; if the steps are right as they are, use a new runner.Client", repeated[0]))
 }

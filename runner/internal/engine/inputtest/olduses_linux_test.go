@@ -3,9 +3,7 @@ package inputtest_test
 import (
 	"crypto/sha256"
 	"fmt"
-	"os"
 	"strings"
-	"sync"
 	"testing"
 
 	"github.com/hrun-dev/hrun/recipes"
@@ -153,64 +151,4 @@ func TestOldContentWithAnotherSourceDoesNotWarn(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) { newSite(t, c.script, c.stages).expectOldUses(0) })
 	}
-}
-
-func TestRetryWithTheSameCacheFailsAgain(t *testing.T) {
-	t.Run("in a library", func(t *testing.T) {
-		var cached func() string
-		shop := newSite(t, "[ -e previous ] || cp app previous; "+rewrite, func(s *site, p *recipes.Play) error {
-			s.addBuild(p)
-			p.AddError(on(p, "web", func(h *recipes.Host) { h.Do(file.Content{Path: s.dir + "/constant", Body: "old"}) }))
-			return s.send(p, cached())
-		})
-		cached = library.Cached(shop.dir + "/app")
-		shop.expectFailure(t.Context(), "is out of date")
-		shop.expectFailure(t.Context(), "still has the old content")
-		shop.expectFailure(t.Context(), "still has the old content")
-		cached = library.Cached(shop.dir + "/app")
-		shop.expectSuccess(t.Context(), "new")
-		cached = func() string { return "old" } // a deliberate rollback
-		shop.expectSuccess(t.Context(), "old")
-	})
-	t.Run("in a loop", func(t *testing.T) {
-		var cached func() string
-		shop := newSite(t, rewrite, func(s *site, p *recipes.Play) error {
-			s.addBuild(p)
-			return on(p, "web", func(h *recipes.Host) {
-				for name, body := range map[string]string{"out": cached(), "other": "steady"} {
-					h.Do(file.Content{Path: s.dir + "/" + name, Body: body})
-				}
-			})
-		})
-		cached = library.Cached(shop.dir + "/app")
-		shop.expectFailure(t.Context(), "is out of date")
-		shop.expectFailure(t.Context(), "still has the old content")
-	})
-	t.Run("unless it is filled again", func(t *testing.T) {
-		var cached func() string
-		shop := newSite(t, rewrite, func(s *site, p *recipes.Play) error {
-			s.addBuild(p)
-			p.AddError(on(p, "web", func(h *recipes.Host) { h.Do(file.Content{Path: s.dir + "/constant", Body: "old"}) }))
-			return s.send(p, strings.ToUpper(cached()))
-		})
-		cached = library.Cached(shop.dir + "/app")
-		shop.expectFailure(t.Context(), "is out of date")
-		cached = library.Cached(shop.dir + "/app")
-		shop.expectSuccess(t.Context(), "NEW")
-	})
-	t.Run("in the recipe", func(t *testing.T) {
-		var once sync.Once
-		var kept []byte
-		shop := newSite(t, rewrite, func(s *site, p *recipes.Play) error {
-			s.addBuild(p)
-			once.Do(func() { kept = recipes.Must(os.ReadFile(s.dir + "/app")) })
-			return on(p, "web", func(h *recipes.Host) { h.Do(file.Content{Path: s.dir + "/out", Body: string(kept)}) })
-		})
-		shop.expectFailure(t.Context(), "is out of date")
-		shop.expectFailure(t.Context(), "still has the old content")
-
-		shop.script = "true"
-		shop.write("app", "old")
-		shop.expectSuccess(t.Context(), "old")
-	})
 }

@@ -1,23 +1,64 @@
-package stalecaches
+package stalecaches_test
 
-import "testing"
+import (
+	"os"
+	"path/filepath"
+	"testing"
 
-func TestCompare(t *testing.T) {
-	refused := Steps{"a.go:1": {"web": true, "db": true}}
+	"github.com/hrun-dev/hrun/internal/program/cachedfile"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/runner/internal/engine/stalecaches"
+)
+
+// changedFile returns one that has gone from version 1.4.0 to 1.5.0.
+func changedFile(t *testing.T) cachedfile.Change {
+	path := filepath.Join(t.TempDir(), "version")
+	var watch cachedfile.Watch
+	for _, version := range []string{"1.4.0", "1.5.0"} {
+		err := os.WriteFile(path, []byte(version), 0o600)
+		if err != nil {
+			t.Fatal(err)
+		}
+		watch.Follow(path)
+	}
+	watch.Refresh(nil, 1)
+	change, _ := watch.ChangeOf(path)
+	return change
+}
+
+func step(host, title, text string) stepid.Step {
+	return stepid.Step{Host: host, Line: "shop.go:12", Title: title, Content: stepid.Of(text)}
+}
+
+func TestRepeated(t *testing.T) {
+	type steps = []stepid.Step
+	showing := steps{step("web", "page", "1.4.0"), step("db", "page", "steady")}
+	encoded := steps{step("web", "page", "MS40LjA"), step("web", "unit", "steady"), step("db", "page", "MS40LjA")}
 	for name, c := range map[string]struct {
-		later             Steps
-		repeats, replaces bool
+		refused, later     steps
+		fails, isForgotten bool
 	}{
-		"the same steps":    {Steps{"a.go:1": {"web": true, "db": true}}, true, false},
-		"fewer hosts":       {Steps{"a.go:1": {"web": true}}, true, false},
-		"a further step":    {Steps{"a.go:1": {"web": true, "db": true, "other": true}}, true, false},
-		"new content":       {Steps{"a.go:1": {"new": true}}, false, true},
-		"one step replaced": {Steps{"a.go:1": {"web": true, "new": true}}, true, true},
-		"another recipe":    {Steps{"b.go:1": {"web": true}}, false, false},
+		"the same steps":              {showing, showing, true, false},
+		"another host":                {showing, steps{step("web2", "page", "1.4.0")}, true, false},
+		"only a host without content": {showing, showing[1:], false, false},
+		"another task of the line":    {showing, steps{step("web", "other", "1.4.0")}, false, false},
+		"the new content":             {showing, steps{step("web", "page", "1.5.0")}, false, true},
+
+		"encoded, and the same":        {encoded, encoded, true, false},
+		"encoded, on fewer hosts":      {encoded, encoded[2:], true, false},
+		"encoded, with a further step": {encoded, append(steps{step("db", "other", "")}, encoded...), true, false},
+		"a recipe that shares a step":  {encoded, encoded[1:2], false, false},
+		"encoded, and new":             {encoded, steps{step("db", "page", "MS41LjA")}, false, true},
 	} {
-		repeats, replaces := refused.compare(c.later)
-		if repeats != c.repeats || replaces != c.replaces {
-			t.Errorf("%s: repeats is %t, and replaces is %t", name, repeats, replaces)
+		refusal := stalecaches.NewRefusal(changedFile(t))
+		for _, s := range c.refused {
+			refusal.Add(s)
+		}
+		var memory stalecaches.Memory
+		memory.Add(refusal)
+		fails := len(memory.Repeated(stalecaches.Run{Listed: c.later, Reached: c.later})) > 0
+		if fails != c.fails || memory.IsEmpty() != c.isForgotten {
+			t.Errorf("%s: the run fails: %t; the refusal is forgotten: %t", name, fails, memory.IsEmpty())
 		}
 	}
 }
