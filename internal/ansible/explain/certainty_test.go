@@ -108,3 +108,46 @@ func TestAHostMayHaveJoinedAPlay(t *testing.T) {
 		}
 	}
 }
+
+// Each case has a play on g, h and i, with a probe where it says P. A second play has another.
+func TestHostsThatAffectEachOther(t *testing.T) {
+	const toG = ", delegate_to: g, delegate_facts: true"
+	for name, c := range map[string]struct{ keywords, tasks string }{
+		"a later batch adds a host":       {"serial: 1", `{add_host: {name: "{{ inventory_hostname }}", groups: extra}}, P`},
+		"only a later batch adds one":     {"serial: 1", `{add_host: {name: h, groups: extra}, when: "inventory_hostname != 'g'"}, P`},
+		"a later batch has not joined":    {"serial: 1", "{group_by: {key: extra}}, P"},
+		"each batch has a leader":         {"serial: 2", "{group_by: {key: extra}, run_once: true}, P"},
+		"only the leader joins":           {"order: inventory", "ping: {}, {group_by: {key: extra}, run_once: true}, P"},
+		"a later batch has not delegated": {"serial: 1", `{set_fact: {x: late}, when: "inventory_hostname == 'i'"` + toG + "}, P"},
+		"an earlier batch writes a file":  {"serial: 1, vars_files: [made.yml]", `{copy: {dest: "{{ playbook_dir }}/made.yml", content: "x: new"}}, P`},
+		"a group changes the order":       {"order: inventory", `{group_by: {key: extra}, when: "lookup('pipe', 'echo g') == inventory_hostname", ignore_errors: true}, P`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var g generator
+			compareWithRun(t, map[string]string{
+				"group_vars/all.yml":   "x: base",
+				"group_vars/extra.yml": "x: extra",
+				"made.yml":             "x: old",
+				"site.yml": "- {hosts: all, gather_facts: false, " + c.keywords + ", tasks: [" + strings.Replace(c.tasks, "P", g.probe(), 1) + "]}\n" +
+					"- {hosts: all, gather_facts: false, order: sorted, tasks: [" + g.probe() + "]}",
+			})
+		})
+	}
+}
+
+func TestHostsThatDelegateTheSameFactMayFinishInAnyOrder(t *testing.T) {
+	for text, want := range map[string][]string{"{{ inventory_hostname }}": nil, "constant": {"constant"}} {
+		site, load := project(t, map[string]string{
+			"site.yml": "- {hosts: 'g,h', gather_facts: false, tasks: [" +
+				"{set_fact: {x: '" + text + "'}, delegate_to: g, delegate_facts: true}, {name: P, debug: {}}]}",
+		})
+		answer, err := explain.Ask(t.Context(), explain.Question{Inventory: load(), Playbook: site, Host: "g", Subject: "x", Task: "P"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		known, isOpen := statedAt(answer, "P")
+		if !slices.Equal(known, want) || isOpen != (want == nil) {
+			t.Errorf("for %s, explain states %q, want %q", text, known, want)
+		}
+	}
+}

@@ -13,6 +13,8 @@ type generator struct {
 	files  map[string]string
 	number int  // of the last value, probe or file
 	inRole bool // end_role is allowed
+
+	isDense bool // many plays have batches, and many tasks affect other hosts
 }
 
 // subjects are the expressions that a probe prints. None can fail.
@@ -25,8 +27,8 @@ var subjects = []string{
 	"lookup('file', playbook_dir ~ '/made.yml')",
 }
 
-func generate(seed uint64) map[string]string {
-	g := &generator{Rand: rand.New(rand.NewPCG(seed, 0)), files: map[string]string{
+func generate(seed uint64, isDense bool) map[string]string {
+	g := &generator{Rand: rand.New(rand.NewPCG(seed, 0)), isDense: isDense, files: map[string]string{
 		"group_vars/all.yml":   "{x: all, numbers: [1, 2]}",
 		"group_vars/extra.yml": "x: extra",
 		"made.yml":             "x: old",
@@ -42,6 +44,9 @@ func generate(seed uint64) map[string]string {
 	g.inRole = false
 	plays := []string{`{hosts: all, gather_facts: false, tasks: [set_fact: {
   yes_at_once: true, two: "{{ lookup('pipe', 'echo 1 2').split() }}", who: "{{ lookup('pipe', 'echo h') }}"}]}`}
+	if isDense && g.IntN(2) == 0 { // no host can fail in this one
+		plays[0] = "{hosts: all, gather_facts: false, tasks: [set_fact: {\n  yes_at_once: true, two: ['1', '2'], who: h}]}"
+	}
 	for range 1 + g.IntN(2) {
 		plays = append(plays, g.play())
 	}
@@ -67,9 +72,13 @@ func (g *generator) next(prefix string) string {
 
 func (g *generator) play() string {
 	roles := g.sometimes(3, "roles: [r], ", "roles: [{role: r"+g.when()+"}, r], ")
+	orderOdds := 4
+	if g.isDense {
+		orderOdds = 1
+	}
 	return fmt.Sprintf("{hosts: %s, gather_facts: false, %s%s%s\n  tasks: %s,\n  handlers: [%s]}",
 		g.oneOf("all", "all", "all", "'g,h'", "g", "'h,extra'"),
-		g.sometimes(4, "serial: 1, ", "serial: 2, ", "strategy: free, ", "order: reverse_sorted, ", "force_handlers: true, "),
+		g.sometimes(orderOdds, "serial: 1, ", "serial: 2, ", "strategy: free, ", "order: reverse_sorted, ", "force_handlers: true, "),
 		g.sometimes(6, "vars: {y: play}, ", "vars_files: [made.yml], "), roles, g.tasks(2),
 		"{name: handler, "+g.setFact()+"}")
 }
@@ -101,6 +110,9 @@ func (g *generator) setFact() string {
 
 func (g *generator) task(depth int) string {
 	when := g.sometimes(3, g.when())
+	if g.isDense && g.IntN(2) == 0 {
+		return "{" + g.forOthers() + g.sometimes(3, ", run_once: true") + when + "}"
+	}
 	if depth > 0 && g.IntN(3) == 0 {
 		return "{" + g.compound(depth-1) + when + "}"
 	}
@@ -129,6 +141,19 @@ func (g *generator) task(depth int) string {
 		return "{" + g.oneOf("group_by: {key: extra}", "add_host: {name: h, groups: extra, y: added}") + when + "}"
 	}
 	return "{" + g.setFact() + ", delegate_to: h, delegate_facts: true, run_once: true" + when + "}"
+}
+
+// forOthers returns the action of a task that other hosts can see.
+func (g *generator) forOthers() string {
+	return g.oneOf(
+		"group_by: {key: extra}",
+		"add_host: {name: h, groups: extra}",
+		`add_host: {name: "{{ inventory_hostname }}", groups: extra}`,
+		`add_host: {name: g, y: "{{ inventory_hostname }}"}`,
+		"add_host: {name: g, x: "+g.next("added")+"}",
+		g.setFact()+", delegate_to: g, delegate_facts: true",
+		g.setFact(),
+	)
 }
 
 func (g *generator) compound(depth int) string {

@@ -141,8 +141,9 @@ func TestStatedValuesInRareProjects(t *testing.T) {
 		"an unknown role adds a host":             700063,
 		"a host may have joined the play":         510741,
 		"the first host skips an include":         902179,
+		"an unknown role ends the play":           3000865,
 	} {
-		t.Run(name, func(t *testing.T) { compareWithRun(t, generate(seed)) })
+		t.Run(name, func(t *testing.T) { compareWithRun(t, generate(seed, false)) })
 	}
 }
 
@@ -155,10 +156,11 @@ func TestStatedValuesAreThoseOfARun(t *testing.T) {
 	seeds := uint64(soak.Cases(10, 200))
 	for seed := first; seed < first+seeds; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			values, known := compareWithRun(t, generate(seed))
+			values, known := compareWithRun(t, generate(seed, false))
 			all += values
 			stated += known
 		})
+		t.Run(fmt.Sprint(seed, "-dense"), func(t *testing.T) { compareWithRun(t, generate(seed, true)) })
 	}
 	t.Logf("%d of %d values were stated", stated, all)
 	if seeds >= 200 && stated < all/4 {

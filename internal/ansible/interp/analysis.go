@@ -173,6 +173,9 @@ func (s *Analysis) play(p *Play) error {
 		ahead := at.with(doubtful("that host is further along", p.tree.Place, theOtherHost))
 		ahead.others = true
 		err = s.sections(ahead)
+		for _, entry := range p.tree.VarsFiles { // the host reads them when it starts
+			s.allowForRewrite(entry, at)
+		}
 	}
 	if err == nil {
 		err = s.sections(at)
@@ -193,13 +196,17 @@ func (s *Analysis) meetPeers(cause string) {
 	w.batch.lists()
 	k := keyword.Evaluator{View: w.view()}
 	order := k.Text(w.tree.Order)
-	isShuffled := order == "shuffle" || len(s.mayHaveJoined) > 0 && !strings.HasSuffix(order, "sorted")
+	mayBeReordered := len(s.mayHaveJoined) > 0 // the lists of hosts ignore the play's order
+	isShuffled := order == "shuffle" || mayBeReordered && !strings.HasSuffix(order, "sorted")
 	s.peers = peers{several: len(s.hosts) > 1, lists: w.batch.hostLists, unordered: w.free || isShuffled, unlisted: cause != ""}
 	s.UnknownHosts = cause
+	if mayBeReordered && s.peers.several {
+		s.UnknownHosts = cmp.Or(cause, theOtherHosts)
+	}
 	s.Changed()
 	someMayBeDown := slices.ContainsFunc(s.hosts, func(host string) bool { return host != s.host && s.mayBeDown[host] })
 	s.peers.optional = someMayBeDown && !s.member[s.host]
-	if cause != "" || isShuffled || someMayBeDown {
+	if s.UnknownHosts != "" || isShuffled || someMayBeDown {
 		s.peers.mayBeMissing()
 	}
 	if w.free {

@@ -124,6 +124,7 @@ func (s *Analysis) define(t *project.Task, at guardedScope) {
 	} else if delegated {
 		actors = s.hosts
 	}
+	firstActor := map[string]string{} // by the host that gets the variables
 	for _, host := range actors {
 		if host == s.w.host && at.others && !once {
 			continue
@@ -138,6 +139,10 @@ func (s *Analysis) define(t *project.Task, at guardedScope) {
 				o.Written = d.written
 				if d.doubt != nil {
 					o.Doubts = extend(doubts, vars.Doubt{Guard: &d.doubt.Guard, Cause: d.doubt.cause})
+				}
+				firstActor[d.host] = cmp.Or(firstActor[d.host], host)
+				if !once && firstActor[d.host] != host && !isConstant(t, at) {
+					o.Doubts = extend(o.Doubts, vars.Doubt{Guard: &vars.Guard{Text: host + " is the last to finish the task", Place: t.Place}, Cause: theOtherHosts})
 				}
 				if host != s.w.host && o.View != nil {
 					o.View = s.call(s.as(host), t, at, general.locals, s.assumed(at)).view
@@ -359,14 +364,11 @@ func readIncludedFile(c *call, found *collector, given *jinja.Dict, doubt *guard
 func (s *Analysis) varsFile(entry value.Node, at guardedScope) {
 	w := s.w
 	w.state = s.run.vars.State(w.host)
-	t := &project.Task{Module: "vars_files", Keywords: project.Keywords{Place: entry.Place}}
 	ahead := w.ahead
 	w.ahead = &lookahead{} // it shows what a file has now, even if a task writes it
 	err := w.readVarsFile(at.sc, entry)
 	w.ahead = ahead
-	if cause := s.writerOf(entry, at); cause != "" {
-		s.mayDefine(t, at, vars.AsIncluded, cause)
-	}
+	s.allowForRewrite(entry, at)
 	if err == nil {
 		s.Label(&w.files[len(w.files)-1], vars.Setter{Level: "vars_files"})
 		return
@@ -375,7 +377,7 @@ func (s *Analysis) varsFile(entry value.Node, at guardedScope) {
 	if len(files) == 0 || !isUnknown(err) {
 		s.gap(entry.Place, "this entry of vars_files", err)
 		if isUnknown(err) {
-			s.mayDefine(t, at, vars.AsIncluded, causeOf(err))
+			s.mayDefine(varsFileTask(entry), at, vars.AsIncluded, causeOf(err))
 		}
 		return
 	}
@@ -387,4 +389,15 @@ func (s *Analysis) varsFile(entry value.Node, at guardedScope) {
 			w.files = extend(w.files, read)
 		}
 	}
+}
+
+// allowForRewrite accounts for the tasks so far that may have written the file of an entry of vars_files.
+func (s *Analysis) allowForRewrite(entry value.Node, at guardedScope) {
+	if cause := s.writerOf(entry, at); cause != "" {
+		s.mayDefine(varsFileTask(entry), at, vars.AsIncluded, cause)
+	}
+}
+
+func varsFileTask(entry value.Node) *project.Task {
+	return &project.Task{Module: "vars_files", Keywords: project.Keywords{Place: entry.Place}}
 }

@@ -191,7 +191,11 @@ func (s *Analysis) mayDoAnything(t *project.Task, at guardedScope, cause string)
 	for i := range s.w.handlers {
 		s.notified[i] = s.notified[i] || !at.others
 	}
-	if len(s.localHosts) > 0 && !at.others {
+	if at.others {
+		return
+	}
+	s.endings = extend(s.endings, doubtful("the included tasks do not end the play", t.Place, cause))
+	if len(s.localHosts) > 0 {
 		writes := s.writes
 		writes.anywhere = cause
 		s.setWrites(writes)

@@ -44,7 +44,9 @@ func (p *peers) mayBeMissing() {
 // onHost returns the doubts about what a task does on some host. What holds for the analysis's own host
 // says nothing about another.
 func (s *Analysis) onHost(host string, t *project.Task, doubts []vars.Doubt) []vars.Doubt {
-	if host == s.host || !s.peers.missing && len(doubts) == 0 {
+	mayBeInAnotherBatch := s.w.Serial != nil && s.peers.several
+	keepsPace := !s.peers.missing && !mayBeInAnotherBatch
+	if host == s.host || keepsPace && len(doubts) == 0 {
 		return doubts
 	}
 	return extend(doubts, vars.Doubt{Guard: &vars.Guard{Text: "the task runs on that host", Place: t.Place}, Cause: theOtherHost})
@@ -54,6 +56,9 @@ func (s *Analysis) onHost(host string, t *project.Task, doubts []vars.Doubt) []v
 // unless the outcome is certain.
 func (s *Analysis) leaders(t *project.Task, at guardedScope) ([]string, guardedScope) {
 	candidates := s.mayLead(at)
+	if s.w.Serial != nil && s.run.actions[t.Module].addsHosts { // the leaders of later batches change the same inventory
+		candidates = s.hosts
+	}
 	sure := !at.others && !s.peers.optional && (!s.peers.unlisted || isConstant(t, at))
 	if sure && slices.Equal(candidates, []string{s.w.host}) {
 		return candidates, at
@@ -102,6 +107,9 @@ func (s *Analysis) describeCalls(host string, t *project.Task, at guardedScope) 
 	settled := at.settled()
 	at.guards = slices.DeleteFunc(slices.Clone(at.guards), func(g *guard) bool { return slices.Contains(settled, g) })
 	var all strings.Builder
+	if t.Module == "group_by" { // only that host joins the group
+		all.WriteString(host)
+	}
 	known = true
 	for c, doubts := range s.calls(s.as(host), t, at) {
 		given, err := c.knownArguments()
