@@ -417,6 +417,7 @@ func checkLocalFiles(c *call) error {
 	}
 	switch {
 	case err == nil:
+		b.warnOfOldContent(c.walker, code)
 	case code.section == inBody, scripted && (!local || !b.writesBack(code)):
 		return b.refuse(code, local, err)
 	default:

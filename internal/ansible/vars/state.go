@@ -108,6 +108,17 @@ func (s State) WithSet(name string, v any) State {
 // Set returns a value that [State.WithSet] has added.
 func (s State) Set(name string) (any, bool) { return s.set.get(name) }
 
+// Values returns those of the facts, and those that [State.WithSet] has added.
+func (s State) Values() (all []any) {
+	for _, t := range []*tree[any]{s.facts, s.set} {
+		for _, name := range t.names(nil) {
+			v, _ := t.get(name)
+			all = append(all, v)
+		}
+	}
+	return all
+}
+
 // WithUnknownNames makes every undefined name unknown, because a step that may define any
 // name is waiting.
 func (s State) WithUnknownNames(cause string) State {

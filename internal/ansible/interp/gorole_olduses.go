@@ -1,0 +1,44 @@
+package interp
+
+import (
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/program/cachedfile"
+	"github.com/hrun-dev/hrun/internal/program/localuse"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/internal/program/writeback"
+)
+
+// A Go role can keep a file in ways that neither a build nor its source shows, as with go:embed or a library's cache.
+//
+// Invariant: after one of the role's scripts has changed this machine, a step gets a warning if it has the whole old
+// content of a file that a local step names. It does not fail, since that may be a backup.
+
+// warnOfOldContent precedes a step that the other checks have let pass.
+func (b *builtSteps) warnOfOldContent(w *walker, s *goStep) {
+	if b.role.scripts == 0 || s.section == inRescue || localuse.CopiesLocalFiles(s.Task) { // those test their own files
+		return
+	}
+	line := b.sourceLine(s.Step)
+	hasKnownCache := slices.ContainsFunc(b.work.Caches(), func(c cachedfile.Cache) bool { return c.Reaches(line) })
+	if hasKnownCache {
+		return
+	}
+	w.run.cached.Refresh(nil, 0)
+	use := cachedfile.Use{Texts: b.textsOf(b.stepList, s.Step), Body: writeback.Of(s.Task).Body()}
+	file, found := w.run.cached.SourceOf(use, func() []string { return b.role.outputs(w) })
+	if found {
+		w.notice(warning.LocalFile.Labelf("%s has the old content of %s; "+
+			"unless that is intended, make the file before the role, and read it in each build", line, file.Path()))
+	}
+}
+
+// outputs returns the texts that the play has given the role, which may well have the old version of a file.
+func (r *builtRole) outputs(w *walker) []string {
+	texts := stepid.Of(w.state.Values()).Texts
+	for _, branch := range r.taken {
+		texts = append(texts, branch.result.Stdout)
+	}
+	return texts
+}
