@@ -102,6 +102,21 @@ func TestExampleMistakes(t *testing.T) {
 	}
 }
 
+func TestUnknownFlagsGetASuggestion(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for line, want := range map[string]string{
+		"apply site.yml --chek":    "did you mean --check?",
+		"apply site.yml --dry-run": "did you mean --check?",
+		"apply site.yml --json":    "did you mean --output json?",
+		"vault view --json":        `see "hrun vault view --help"`,
+	} {
+		out, status := runHrun(t, strings.Fields(line)...)
+		if status != 64 || !strings.Contains(out, want) {
+			t.Errorf("%s: exit %d, %s", line, status, out)
+		}
+	}
+}
+
 // No string or embedded file of the binary sends a user to a file of the repository.
 func TestMessagesNeedNoClone(t *testing.T) {
 	const format = `{{if and .Module .Module.Main}}{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\n"}}{{end}}{{range .EmbedFiles}}{{$.Dir}}/{{.}}{{"\n"}}{{end}}{{end}}`

@@ -99,10 +99,19 @@ func SuggestFlag(cmd *cobra.Command, err error) error {
 	if meant := synonyms[name]; slices.Contains(names, meant) {
 		return fmt.Errorf("%w (did you mean --%s?)", err, meant)
 	}
+	if name == "json" && printsJSON(cmd) {
+		return fmt.Errorf("%w (did you mean --output json?)", err)
+	}
 	if near := inventory.Nearest(name, names); near != "" {
 		return fmt.Errorf("%w (did you mean --%s?)", err, near)
 	}
 	return fmt.Errorf("%w; see \"%s --help\"", err, cmd.CommandPath())
+}
+
+// printsJSON reports false if --output names a file, as for vault.
+func printsJSON(cmd *cobra.Command) bool {
+	output := cmd.Flags().Lookup("output")
+	return output != nil && strings.Contains(output.Usage, "json")
 }
 
 // Walk calls f for the command and all below it.
