@@ -24,6 +24,8 @@ func TestGoRoleWithOldContentFromOutsideItsBuild(t *testing.T) {
 
 		"before the change": {role, func(s shipper) { s.Do(s.ship(embedded)); bump(s) }, false},
 		"an unchanged file": {role, func(s shipper) { s.Do(s.run("cp built copy"), s.ship(embedded)) }, false},
+		"a copy":            {role, func(s shipper) { s.Do(s.run("cp built copy")); bump(s); s.Do(s.ship(embedded)) }, false},
+		"a restore":         {role, func(s shipper) { bump(s); s.Do(s.write("built", embedded)); s.Do(s.ship(embedded)) }, false},
 		"a fact also has it": {
 			"\npre_tasks: [set_fact: {previous: \"{{ lookup('file', 'built') }}\"}]" + role,
 			func(s shipper) { bump(s); s.Do(s.ship(embedded)) }, false,

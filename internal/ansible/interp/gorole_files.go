@@ -83,6 +83,8 @@ type builtRole struct {
 	writers []writer
 	builds  buildSteps
 
+	refreshed struct{ changes, writers int } // how many [builtRole.refreshNamedFiles] has seen
+
 	conceal func(string)
 	missed  stepList // see gorole_missed.go
 	overdue []overdueStep

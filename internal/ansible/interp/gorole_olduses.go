@@ -25,13 +25,26 @@ func (b *builtSteps) warnOfOldContent(w *walker, s *goStep) {
 	if hasKnownCache {
 		return
 	}
-	w.run.cached.Refresh(nil, 0)
+	b.role.refreshNamedFiles(w)
 	use := cachedfile.Use{Texts: b.textsOf(b.stepList, s.Step), Body: writeback.Of(s.Task).Body()}
 	file, found := w.run.cached.SourceOf(use, func() []string { return b.role.outputs(w) })
-	if found {
+	if found && !b.role.hasNamed(s.Step, file.Path()) { // it may restore the file
 		w.notice(warning.LocalFile.Labelf("%s has the old content of %s; "+
 			"unless that is intended, make the file before the role, and read it in each build", line, file.Path()))
 	}
+}
+
+// refreshNamedFiles looks at the files once after each change. It adds those that are new, since one may be a copy.
+func (r *builtRole) refreshNamedFiles(w *walker) {
+	if r.refreshed.changes == r.changes {
+		return
+	}
+	for _, step := range r.writers[r.refreshed.writers:] {
+		w.run.cached.Add(step.namedFiles())
+	}
+	w.run.cached.Refresh(nil, 0)
+	r.refreshed.changes = r.changes
+	r.refreshed.writers = max(len(r.writers)-1, 0) // the last may not have run yet
 }
 
 // outputs returns the texts that the play has given the role, which may well have the old version of a file.

@@ -35,7 +35,7 @@ type status struct {
 // Take returns the stamp of a path. Call it before reading the file.
 func Take(path string) Stamp {
 	s := Stamp{path: path, status: statusOf(path)}
-	s.recent = time.Since(time.Unix(s.status.changed.Unix())) < tick
+	s.recent = s.status.isRecent()
 	if s.recent {
 		s.digest = s.content()
 	}
@@ -46,6 +46,19 @@ func Take(path string) Stamp {
 func (s Stamp) Current() bool {
 	return statusOf(s.path) == s.status && (!s.recent || s.content() == s.digest)
 }
+
+// Renew is like Current, for a stamp that is tested often. Once the file's last change is no longer recent, later
+// tests need not read it.
+func (s *Stamp) Renew() (current bool) {
+	hasAged := !s.status.isRecent()
+	current = s.Current()
+	if current && hasAged {
+		s.recent = false
+	}
+	return current
+}
+
+func (s status) isRecent() bool { return time.Since(time.Unix(s.changed.Unix())) < tick }
 
 // ChangedSince reports whether a file or its attributes have changed since about some time. It can miss that on
 // a file system with coarse times, or with a clock of its own.

@@ -37,6 +37,19 @@ func TestChangeWithinOneTick(t *testing.T) {
 	}
 }
 
+func TestRenewStopsReadingAnOldFile(t *testing.T) {
+	s := Take("/bin/sh") // its last change is not recent
+	s.recent, s.digest = true, s.content()
+	edited := s
+	edited.digest[0]++
+	if !s.Renew() || s.recent {
+		t.Errorf("an unchanged file: %+v", s)
+	}
+	if edited.Renew() || edited.Current() {
+		t.Error("a change within the tick went unnoticed")
+	}
+}
+
 func TestMissingFileThatBecomesAPipe(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "file")
 	missing := Take(file)

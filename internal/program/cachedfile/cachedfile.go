@@ -103,7 +103,7 @@ func (w *Watch) refresh(stages int) {
 }
 
 func (f *watched) refresh(name string, stages int) {
-	if f.latest.stamp.Current() {
+	if f.latest.stamp.Renew() {
 		return
 	}
 	now := read(name)
