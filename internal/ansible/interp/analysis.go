@@ -201,7 +201,7 @@ func (s *Analysis) meetPeers(cause string) {
 	s.peers = peers{several: len(s.hosts) > 1, lists: w.batch.hostLists, unordered: w.free || isShuffled, unlisted: cause != ""}
 	s.UnknownHosts = cause
 	if mayBeReordered && s.peers.several {
-		s.UnknownHosts = cmp.Or(cause, theOtherHosts)
+		s.UnknownHosts = cmp.Or(cause, "which groups the hosts have joined")
 	}
 	s.Changed()
 	someMayBeDown := slices.ContainsFunc(s.hosts, func(host string) bool { return host != s.host && s.mayBeDown[host] })
