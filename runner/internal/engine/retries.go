@@ -3,15 +3,17 @@ package engine
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/runner/internal/engine/stalecaches"
 )
 
-// Invariant: if a run has failed for a cache whose file is known, a later run of the same client fails for the
-// same steps; see package stalecaches.
+// Invariant: if a run has failed for a cache whose file is known, a later run of the same client fails or
+// warns for the same steps; see package stalecaches.
 
 // retries is what a run compares with earlier ones, and leaves for later ones.
 type retries struct {
@@ -31,6 +33,15 @@ func (c *comparison) noteForRetry() {
 	ran := &c.retries.ran
 	ran.Listed = append(ran.Listed, slices.DeleteFunc(c.stepsRun(), c.isOutsideLimit)...)
 	ran.Reached = append(ran.Reached, c.stepsReached()...)
+	ran.Observation = c.observation()
+}
+
+func (c *comparison) observation() stalecaches.Observation {
+	seen := stalecaches.Observation{Reads: maps.Clone(c.run.engine.BuildReads.Reads())}
+	for _, s := range c.done[:c.at+1] {
+		seen.Stages = append(seen.Stages, s.Name)
+	}
+	return seen
 }
 
 func (c *comparison) isOutsideLimit(s stepid.Step) bool { return !c.run.fleet.Selected(s.Host) }
@@ -43,7 +54,7 @@ func (c *comparison) noteStaleCache(path string, steps []stepid.Step) {
 	}
 	refusal, known := c.retries.refused[file.Path()]
 	if !known {
-		refusal = stalecaches.NewRefusal(file)
+		refusal = stalecaches.NewRefusal(file, c.observation())
 		c.retries.refused[file.Path()] = refusal
 	}
 	for _, s := range steps {
@@ -60,7 +71,10 @@ func (b *builder) refuseRetry(err error) error {
 	for path := range b.observed.files { // this run has filled the cache again
 		memory.Forget(paths.Real(path))
 	}
-	repeated := memory.Repeated(b.retries.ran)
+	repeated, possible := memory.Repeated(b.retries.ran)
+	for _, path := range possible {
+		b.run.events.Warn(warning.LocalFile.Labelf("the recipe may still have the old content of %s, for which an earlier run has failed", path))
+	}
 	for _, r := range b.retries.refused {
 		memory.Add(r)
 	}

@@ -28,6 +28,7 @@ type Finder struct {
 	usual    opens  // of the last such repetition, which has filled no cache
 	caches   []*cache
 	access   fileaccess.Kind
+	reads    map[string]bool
 	err      error
 }
 
@@ -47,6 +48,12 @@ func (f *Finder) Observe(stagesRun int, build func()) (again bool) {
 		return false
 	}
 	f.access = max(f.access, now.access)
+	if f.reads == nil {
+		f.reads = map[string]bool{}
+	}
+	for path := range now.byPath {
+		f.reads[path] = true
+	}
 	switch {
 	case first != nil:
 		f.usual = *now
@@ -103,6 +110,14 @@ func (f *Finder) Access() fileaccess.Kind {
 		return fileaccess.None
 	}
 	return f.access
+}
+
+// Reads returns the real paths that were read during [Finder.Observe], or nil if that has recorded no build.
+func (f *Finder) Reads() map[string]bool {
+	if f == nil {
+		return nil
+	}
+	return f.reads
 }
 
 // Err says why the trace of some build could not be read, or is nil.

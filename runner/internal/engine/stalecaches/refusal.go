@@ -1,6 +1,9 @@
 package stalecaches
 
 import (
+	"maps"
+	"slices"
+
 	"github.com/hrun-dev/hrun/internal/program/cachedfile"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
@@ -9,77 +12,129 @@ import (
 // may be random.
 type key struct{ line, title string }
 
-func keyOf(s stepid.Step) key { return key{s.Line, s.Title} }
+func keyOf(s stepid.Step) key { return key{s.Line, stepid.Of(s.Title).Timeless().Sum()} }
 
-// digests has those of some steps, by their hosts and keys.
-type digests map[string]map[key]map[string]bool
-
-func (d digests) add(s stepid.Step) {
-	if d[s.Host] == nil {
-		d[s.Host] = map[key]map[string]bool{}
-	}
-	if d[s.Host][keyOf(s)] == nil {
-		d[s.Host][keyOf(s)] = map[string]bool{}
-	}
-	d[s.Host][keyOf(s)][s.Timeless().Sum()] = true
+// identity tells a step from all that differ in more than the time.
+type identity struct {
+	host string
+	key  key
+	sum  string
 }
 
-// Run is the steps of a later run. The zero value has none.
+func identityOf(s stepid.Step) identity { return identity{s.Host, keyOf(s), s.Timeless().Sum()} }
+
+// Run is what a later run has done. The zero value has done nothing.
 type Run struct {
 	Listed  []stepid.Step // of the stages that have run
 	Reached []stepid.Step // those that a host has needed and tried
+	Observation
+}
+
+// Observation is what hrun has seen the builds of a run read. It sees only the reads after a stage on this machine.
+type Observation struct {
+	Reads  map[string]bool // by real path; nil if no build was observed
+	Stages []string        // the names of those that have run
+}
+
+// wouldShow reports whether this observation would have a read that an earlier one has.
+func (o Observation) wouldShow(path string, earlier Observation) bool {
+	n := len(earlier.Stages)
+	sameStages := len(o.Stages) >= n && slices.Equal(o.Stages[:n], earlier.Stages)
+	return earlier.Reads[path] && o.Reads != nil && sameStages
 }
 
 // Refusal is why a run has failed.
 type Refusal struct {
 	file     cachedfile.Change
-	showing  map[key]bool // the steps in which the old content can be seen
-	suspects digests      // all that may have used it, perhaps in another form
+	seen     Observation
+	suspects map[identity]bool // the steps that may have used the old content, perhaps in another form
+	showing  map[identity]bool // those in which it can be seen
 }
 
-// NewRefusal returns one without steps.
-func NewRefusal(file cachedfile.Change) Refusal {
-	return Refusal{file, map[key]bool{}, digests{}}
+// NewRefusal returns one without steps, for a run that fails.
+func NewRefusal(file cachedfile.Change, seen Observation) Refusal {
+	return Refusal{file, seen, map[identity]bool{}, map[identity]bool{}}
 }
 
 // Add takes a step that may have used the old content.
 func (r Refusal) Add(s stepid.Step) {
-	r.suspects.add(s)
+	r.suspects[identityOf(s)] = true
 	if r.file.OldIn(s.Texts) {
-		r.showing[keyOf(s)] = true
+		r.showing[identityOf(s)] = true
 	}
 }
 
-// compare reports whether a later run has repeated the old content, and whether it has replaced any.
-func (r Refusal) compare(later Run) (repeats, replaces bool) {
-	if len(r.showing) == 0 {
-		return r.compareDigests(later.Listed)
+// verdict says what a later run has done with the old content.
+type verdict int
+
+const (
+	unrelated verdict = iota
+	replaced
+	maybeRepeated
+	repeated
+)
+
+func (r Refusal) judge(later Run) verdict {
+	if len(r.showing) > 0 {
+		return r.judgeByContent(later.Reached)
 	}
-	for _, s := range later.Reached {
-		if r.showing[keyOf(s)] {
-			repeats = repeats || r.file.OldIn(s.Texts)
-			replaces = replaces || r.file.NewIn(s.Texts)
-		}
-	}
-	return repeats, replaces
+	return r.judgeByIdentity(later)
 }
 
-// compareDigests counts a repetition only if a host has all of its suspects again. Another recipe may share some.
-func (r Refusal) compareDigests(steps []stepid.Step) (repeats, replaces bool) {
-	later := digests{}
+// judgeByContent lets a step with the new content outweigh another with the old, which may be a constant.
+func (r Refusal) judgeByContent(steps []stepid.Step) verdict {
+	keys := map[key]bool{}
+	lines := map[string]bool{} // a title may change with the content
+	for id := range r.showing {
+		keys[id.key] = true
+		lines[id.key.line] = true
+	}
+	withOld, withNew := map[key]bool{}, map[key]bool{}
 	for _, s := range steps {
-		later.add(s)
-	}
-	for host, byKey := range r.suspects {
-		hasAll := true
-		for k, sums := range byKey {
-			now, listed := later[host][k]
-			for sum := range sums {
-				hasAll = hasAll && now[sum]
-				replaces = replaces || listed && !now[sum]
-			}
+		switch {
+		case !lines[s.Line]:
+		case keys[keyOf(s)] && r.file.OldIn(s.Texts), r.showing[identityOf(s)]:
+			withOld[keyOf(s)] = true
+		case r.file.NewIn(s.Texts):
+			withNew[keyOf(s)] = true
 		}
-		repeats = repeats || hasAll
 	}
-	return repeats, replaces
+	maps.DeleteFunc(withNew, func(k key, _ bool) bool { return withOld[k] })
+	switch {
+	case len(withNew) > 0:
+		return replaced
+	case len(withOld) > 0:
+		return repeated
+	}
+	return unrelated
+}
+
+// judgeByIdentity is for steps that may be independent of the change. So it is only certain if all are the same,
+// and the file is known not to have been read again.
+func (r Refusal) judgeByIdentity(later Run) verdict {
+	if later.Reads[r.file.Path()] {
+		return replaced
+	}
+	listed := map[identity]bool{} // also each without its sum
+	for _, s := range later.Listed {
+		id := identityOf(s)
+		listed[id] = true
+		listed[identity{host: id.host, key: id.key}] = true
+	}
+	same := 0
+	for id := range r.suspects {
+		switch {
+		case listed[id]:
+			same++
+		case listed[identity{host: id.host, key: id.key}]:
+			return replaced
+		}
+	}
+	switch {
+	case same == 0:
+		return unrelated
+	case same == len(r.suspects) && later.wouldShow(r.file.Path(), r.seen):
+		return repeated
+	}
+	return maybeRepeated
 }

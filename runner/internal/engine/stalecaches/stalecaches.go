@@ -50,11 +50,11 @@ func (m *Memory) IsEmpty() bool {
 	return len(m.byPath) == 0
 }
 
-// Repeated returns the sorted paths whose old content a run has sent again, although the file still differs from it.
-// It forgets a refusal once one of its steps has new content.
-func (m *Memory) Repeated(later Run) (paths []string) {
+// Repeated returns the sorted paths whose old content a run has sent again, and those for which it may have.
+// It leaves out a file that has that content again, and forgets a refusal once its steps have new content.
+func (m *Memory) Repeated(later Run) (certain, possible []string) {
 	if m == nil {
-		return nil
+		return nil, nil
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -62,13 +62,15 @@ func (m *Memory) Repeated(later Run) (paths []string) {
 		r := m.byPath[path]
 		r.file = r.file.Refreshed()
 		m.byPath[path] = r
-		repeats, replaces := r.compare(later)
-		switch {
-		case replaces:
+		switch v := r.judge(later); {
+		case v == replaced:
 			delete(m.byPath, path)
-		case repeats && !r.file.IsUndone():
-			paths = append(paths, path)
+		case r.file.IsUndone():
+		case v == repeated:
+			certain = append(certain, path)
+		case v == maybeRepeated:
+			possible = append(possible, path)
 		}
 	}
-	return paths
+	return certain, possible
 }
