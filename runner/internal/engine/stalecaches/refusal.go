@@ -14,14 +14,21 @@ type key struct{ line, title string }
 
 func keyOf(s stepid.Step) key { return key{s.Line, stepid.Of(s.Title).Timeless().Sum()} }
 
-// identity tells a step from all that differ in more than the time.
-type identity struct {
+// place is a step on one host.
+type place struct {
 	host string
 	key  key
-	sum  string
 }
 
-func identityOf(s stepid.Step) identity { return identity{s.Host, keyOf(s), s.Timeless().Sum()} }
+// identity is equal for steps that differ only in the time.
+type identity struct {
+	place
+	sum string
+}
+
+func identityOf(s stepid.Step) identity {
+	return identity{place{s.Host, keyOf(s)}, s.Timeless().Sum()}
+}
 
 // Run is what a later run has done. The zero value has done nothing.
 type Run struct {
@@ -30,13 +37,13 @@ type Run struct {
 	Observation
 }
 
-// Observation is what hrun has seen the builds of a run read. It sees only the reads after a stage on this machine.
+// Observation has the files that the builds of a run have read, once they had added a stage on this machine.
 type Observation struct {
 	Reads  map[string]bool // by real path; nil if no build was observed
 	Stages []string        // the names of those that have run
 }
 
-// wouldShow reports whether this observation would have a read that an earlier one has.
+// wouldShow reports whether a repetition of an earlier read would be in this observation.
 func (o Observation) wouldShow(path string, earlier Observation) bool {
 	n := len(earlier.Stages)
 	sameStages := len(o.Stages) >= n && slices.Equal(o.Stages[:n], earlier.Stages)
@@ -115,18 +122,18 @@ func (r Refusal) judgeByIdentity(later Run) verdict {
 	if later.Reads[r.file.Path()] {
 		return replaced
 	}
-	listed := map[identity]bool{} // also each without its sum
+	listed, places := map[identity]bool{}, map[place]bool{}
 	for _, s := range later.Listed {
 		id := identityOf(s)
 		listed[id] = true
-		listed[identity{host: id.host, key: id.key}] = true
+		places[id.place] = true
 	}
 	same := 0
 	for id := range r.suspects {
 		switch {
 		case listed[id]:
 			same++
-		case listed[identity{host: id.host, key: id.key}]:
+		case places[id.place]:
 			return replaced
 		}
 	}
