@@ -17,7 +17,8 @@ import (
 
 // warnOfOldContent precedes a step that the other checks have let pass.
 func (b *builtSteps) warnOfOldContent(w *walker, s *goStep) {
-	if b.role.scripts == 0 || s.section == inRescue || localuse.CopiesLocalFiles(s.Task) { // those test their own files
+	testsItsOwnFiles := localuse.CopiesLocalFiles(s.Task)
+	if b.role.scripts == 0 || s.section == inRescue || testsItsOwnFiles {
 		return
 	}
 	line := b.sourceLine(s.Step)
@@ -28,7 +29,7 @@ func (b *builtSteps) warnOfOldContent(w *walker, s *goStep) {
 	b.role.refreshNamedFiles(w)
 	use := cachedfile.Use{Texts: b.textsOf(b.stepList, s.Step), Body: writeback.Of(s.Task).Body()}
 	file, found := w.run.cached.SourceOf(use, func() []string { return b.role.outputs(w) })
-	if found && !b.role.hasNamed(s.Step, file.Path()) { // it may restore the file
+	if found && !b.role.hasNamed(s.Step, file.Path()) { // a local step that names the file may be restoring it
 		w.notice(warning.LocalFile.Labelf("%s has the old content of %s; "+
 			"unless that is intended, make the file before the role, and read it in each build", line, file.Path()))
 	}

@@ -108,7 +108,7 @@ func (s State) WithSet(name string, v any) State {
 // Set returns a value that [State.WithSet] has added.
 func (s State) Set(name string) (any, bool) { return s.set.get(name) }
 
-// Values returns those of the facts, and those that [State.WithSet] has added.
+// Values returns the values of all facts, and of all variables that [State.WithSet] has added.
 func (s State) Values() (all []any) {
 	for _, t := range []*tree[any]{s.facts, s.set} {
 		for _, name := range t.names(nil) {

@@ -47,8 +47,8 @@ func (s Stamp) Current() bool {
 	return statusOf(s.path) == s.status && (!s.recent || s.content() == s.digest)
 }
 
-// Renew is like Current, for a stamp that is tested often. Once the file's last change is no longer recent, later
-// tests need not read it.
+// Renew is like Current, for a stamp that is tested often. If the file's last change is older than a tick, it
+// updates the stamp so that later tests do not read the file.
 func (s *Stamp) Renew() (current bool) {
 	hasAged := !s.status.isRecent()
 	current = s.Current()
