@@ -1,6 +1,7 @@
 package corosync
 
 import (
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/rejoin"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/systemd"
@@ -53,7 +54,9 @@ type pausedRestart struct {
 	Enter sh.Script
 }
 
-func (r pausedRestart) Do() sh.Script { return sh.Lines(r.Enter, sh.Subshell(r.Restart.Do())) }
+func (r pausedRestart) Do() sh.Script {
+	return rejoin.Around(sh.Lines(r.Enter, sh.Subshell(r.Restart.Do())))
+}
 
 // entering is the action of [EnterMaintenance].
 type entering sh.Script

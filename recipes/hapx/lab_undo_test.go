@@ -70,6 +70,7 @@ func TestLabUndoOfABackendEndsWithAReload(t *testing.T) {
 }
 
 func TestLabUndoOfANewKeyDoesNotSplitTheCluster(t *testing.T) {
+	expectNoEarlyStop(t)
 	file := filepath.Join(cluster.dir, "examples/.hrun/secrets/corosync-authkey")
 	const digest = "sha256sum /etc/corosync/authkey"
 	oldKeys := onNodes(t, digest)

@@ -94,7 +94,10 @@ func TestLabUpgrade(t *testing.T) {
 		test func(*testing.T)
 	}{{"at once", upgradeAtOnce}, {"killed at any moment", upgradeKilled}, {"broken package", upgradeBroken}, {"transient standby", upgradeInStandby}}
 	for _, c := range soak.Sample(t, 1, tests...) {
-		t.Run(c.name, c.test)
+		t.Run(c.name, func(t *testing.T) {
+			expectNoEarlyStop(t)
+			c.test(t)
+		})
 	}
 }
 

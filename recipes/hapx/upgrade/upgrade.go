@@ -36,10 +36,6 @@ import (
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
-// restartCorosync is not the handler of hapx, which enters maintenance mode: a node
-// in standby has nothing to keep running.
-const restartCorosync = "restart upgraded corosync"
-
 // Recipe upgrades the nodes of a cluster. It takes the parameters of hapx;
 // Upgrade holds its own settings.
 type Recipe struct{ hapx.Recipe }
@@ -85,7 +81,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 	p.Stage("upgrade", nodes, recipes.RoleFunc(func(h *recipes.Host) error {
 		h.RollingUpdate(t.of(h.Name))
 		// Packages restart their own services, but not after a library upgrade.
-		restarts := []*recipes.Handler{h.Handler(restartCorosync, systemd.Restart("corosync")), pacemaker.Restart(h)}
+		restarts := []*recipes.Handler{restartCorosync(h), pacemaker.Restart(h)}
 		h.DoThen(newSoftware(r.Upgrade, h.Name), restarts...)
 		h.Do(systemd.Running("corosync"), systemd.Running("pacemaker"))
 		return nil
