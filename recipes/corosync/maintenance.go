@@ -61,7 +61,9 @@ func (r pausedRestart) Do() sh.Script {
 // entering is the action of [EnterMaintenance].
 type entering sh.Script
 
-func (e entering) Do() sh.Script { return sh.Script(e) }
+// Do first waits for pacemaker, so that the nodes are ready at the same time for a
+// restart that they must do together.
+func (e entering) Do() sh.Script { return sh.Lines(rejoin.Await(), sh.Subshell(sh.Script(e))) }
 
 // Paid reports whether corosync is stopped, or has started since the change.
 func (entering) Paid() sh.Script { return systemd.Reload("corosync").Paid() }

@@ -13,7 +13,7 @@ import (
 func expectNoEarlyStop(t *testing.T) {
 	t.Helper()
 	since := now(t)
-	entry := regexp.MustCompile(`(\S+ pacemaker-controld\[\d+\]): +notice: (Starting Pacemaker|Requesting local execution of probe|Caught 'Terminated')`)
+	entry := regexp.MustCompile(`(\S+ pacemaker-controld\[\d+\]): +notice: (Starting Pacemaker|Result of probe|Caught 'Terminated')`)
 	t.Cleanup(func() {
 		journal := onNodes(t, "journalctl -q --since @"+since+" SYSLOG_IDENTIFIER=pacemaker-controld")
 		unprobed := map[string]int{}
@@ -22,7 +22,7 @@ func expectNoEarlyStop(t *testing.T) {
 			switch {
 			case strings.HasPrefix(event, "Starting"):
 				unprobed[controller] = 2
-			case strings.HasPrefix(event, "Requesting"):
+			case strings.HasPrefix(event, "Result"):
 				unprobed[controller]--
 			case unprobed[controller] > 0:
 				t.Errorf("%s was stopped before it had probed the resources", controller)

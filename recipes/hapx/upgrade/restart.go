@@ -3,6 +3,7 @@ package upgrade
 import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/internal/cluster/rejoin"
+	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
@@ -10,10 +11,12 @@ import (
 // restartCorosync does not return the handler of hapx, which enters maintenance mode: a
 // node in standby has nothing to keep running.
 func restartCorosync(h *recipes.Host) *recipes.Handler {
-	return h.Handler("restart upgraded corosync", restartOnceJoined{"corosync"})
+	return h.Handler("restart upgraded corosync", restartOnceJoined{systemd.Restart("corosync")})
 }
 
 // restartOnceJoined waits for pacemaker, which the packages may have just started.
-type restartOnceJoined struct{ systemd.Restart }
+type restartOnceJoined struct {
+	tasks.Refuser `definition:"instead"` // saved plans hold the plain action
+}
 
-func (r restartOnceJoined) Do() sh.Script { return rejoin.Around(r.Restart.Do()) }
+func (r restartOnceJoined) Do() sh.Script { return rejoin.Around(r.Refuser.Do()) }

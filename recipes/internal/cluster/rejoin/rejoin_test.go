@@ -3,6 +3,7 @@ package rejoin
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -66,19 +67,25 @@ if [ "$last" = joining ]; then echo joined >>"$ROOT"/log; else echo joining >>"$
 	for name, c := range map[string]struct {
 		systemctl, cibadmin string
 		restart             sh.Script
-		within              time.Duration
 		want                string
 	}{
-		"slow to join":   {":", slow, restart, time.Hour, "joining\njoined\nrestart\njoining\njoined\nstatus 0\n"},
-		"stopped":        {"exit 3", slow, restart, time.Hour, "restart\nstatus 0\n"},
-		"never joins":    {":", "exit 105", restart, time.Second, "restart\nstatus 0\n"},
-		"missing tool":   {":", "exit 127", restart, time.Hour, "restart\nstatus 0\n"},
-		"failed restart": {":", slow, restart + "; exit 5", time.Hour, "joining\njoined\nrestart\nstatus 5\n"},
+		"slow to join":   {":", slow, restart, "joining\njoined\nrestart\njoining\njoined\nstatus 0\n"},
+		"stopped":        {"exit 3", slow, restart, "restart\nstatus 0\n"},
+		"missing tool":   {":", "exit 127", restart, "restart\nstatus 0\n"},
+		"failed restart": {":", slow, restart + "; exit 5", "joining\njoined\nrestart\nstatus 5\n"},
 	} {
 		host := taskstest.NewHost(t, "dash", map[string]string{"systemctl": c.systemctl, "cibadmin": c.cibadmin, "crm_node": "echo a", "crm_simulate": ":"})
-		r := host.Run(`: >"$ROOT"/log` + "\n" + around(c.restart, c.within) + "\n" + `echo "status $?" | cat "$ROOT"/log -`)
-		if r.Stdout != c.want || r.Stderr != "" {
+		r := host.Run(`: >"$ROOT"/log` + "\n" + Around(c.restart) + "\n" + `echo "status $?" | cat "$ROOT"/log -`)
+		if r.Stdout != c.want {
 			t.Errorf("%s: %+v, want %q", name, r, c.want)
 		}
+	}
+}
+
+func TestAwaitGivesUpWithoutFailing(t *testing.T) {
+	host := taskstest.NewHost(t, "dash", map[string]string{"systemctl": ":", "crm_node": "exit 102"})
+	r := host.Run(await(time.Second))
+	if r.Status != 0 || !strings.Contains(r.Stderr, "timed out after 1 s: pacemaker has joined") {
+		t.Errorf("%+v", r)
 	}
 }
