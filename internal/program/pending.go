@@ -83,6 +83,23 @@ done; [ -n "$hrun_written" ]`)
 	)
 }
 
+// Timestamp returns a script that gives the present time to the named markers, if an undo or a crash has
+// left them without one. A handler runs it before work that also satisfies them, since their changes
+// are over by then. It never fails: a marker without a timestamp is still pending.
+func Timestamp(names ...string) sh.Script {
+	var files sh.Script
+	for _, name := range names {
+		files += " " + sh.Word(Marker{Name: name}.File())
+	}
+	return sh.Group(sh.Subshell(`read -r boot </proc/sys/kernel/random/boot_id && cd "$hrun_state"/owed || exit
+at=$(`+now+`)
+umask 077
+for marker in`+files+`; do
+	read -r first <"$marker" && [ "$first" = "$boot -" ] || continue
+	{ read -r _ && echo "$boot $at" && cat; } <"$marker" >.new && mv -f .new "$marker"
+done`) + " 2>/dev/null || :")
+}
+
 // NoteSynced returns the line by which a shell remembers that its script from [MarkPending] has succeeded,
 // or nothing. The next such script need not sync the same records again, unless it has to write one.
 func NoteSynced(markers []Marker) sh.Script {

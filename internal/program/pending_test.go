@@ -59,3 +59,32 @@ func TestARecordThatAChangeHasRemovedIsSyncedAgain(t *testing.T) {
 		t.Errorf("got %+v", r)
 	}
 }
+
+func TestTimestampOnlyFillsInAMissingTime(t *testing.T) {
+	const (
+		start = `hrun_state=$ROOT; read -r this </proc/sys/kernel/random/boot_id
+mkdir "$ROOT"/owed && cd "$ROOT"/owed || exit
+printf '%s -\nnote\norigin' "$this" >to-restart+it
+echo "$this 007" >to-timed; echo "earlier -" >to-old; echo "$this -" >to-other
+`
+		show = ` && grep '' $(ls -A) | sed "s/$this/this/; s/ [1-9][0-9]*\$/ now/"`
+		want = `to-old:earlier -
+to-other:this -
+to-restart+it:this now
+to-restart+it:note
+to-restart+it:origin
+to-timed:this 007
+`
+	)
+	for _, kind := range taskstest.Kinds() {
+		h := taskstest.NewHost(t, kind, nil)
+		r := h.Run(start + program.Timestamp("absent", "restart it", "timed", "old") + show)
+		if r.Stdout != want || r.Stderr != "" {
+			t.Errorf("%s: got %+v", kind, r)
+		}
+		r = h.Run("hrun_state=$ROOT/none\n" + program.Timestamp("absent"))
+		if r.Status != 0 || r.Stderr != "" {
+			t.Errorf("%s, without markers: got %+v", kind, r)
+		}
+	}
+}

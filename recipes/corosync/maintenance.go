@@ -1,6 +1,7 @@
 package corosync
 
 import (
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes/internal/cluster/rejoin"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -40,22 +41,24 @@ func (m *Maintenance) warning(event string) string {
 }
 
 // restart returns the action that restarts corosync. It enters maintenance mode
-// again, in case somebody ended it after an interrupted run.
-func (m *Maintenance) restart() tasks.Action {
+// again, in case somebody ended it after an interrupted run. later names the handlers
+// that the restart may satisfy.
+func (m *Maintenance) restart(later ...string) tasks.Action {
 	plain := systemd.Restart("corosync")
 	if m == nil {
 		return plain
 	}
-	return pausedRestart{Restart: plain, Enter: m.enter()}
+	return pausedRestart{Restart: plain, Enter: m.enter(), Later: later}
 }
 
 type pausedRestart struct {
 	systemd.Restart
 	Enter sh.Script
+	Later []string `definition:"-"`
 }
 
 func (r pausedRestart) Do() sh.Script {
-	return rejoin.Around(sh.Lines(r.Enter, sh.Subshell(r.Restart.Do())))
+	return sh.Lines(rejoin.Await(), r.Enter, program.Timestamp(r.Later...), sh.Subshell(r.Restart.Do()))
 }
 
 // entering is the action of [EnterMaintenance].

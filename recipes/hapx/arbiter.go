@@ -75,16 +75,6 @@ func (r Recipe) withoutArbiter() recipes.Role {
 	return qdevice.Gone{Unless: pacemaker.Passive}
 }
 
-// rolling makes a restarted node regain the arbiter's vote before the next one
-// restarts.
-func (r Recipe) rolling(names []string) *recipes.Rolling {
-	rolling := pacemaker.Rolling(names, r.Cluster)
-	if r.Arbiter != "" {
-		rolling.Gate = append([]tasks.Task{qdevice.VotingIfRunning()}, rolling.Gate...)
-	}
-	return rolling
-}
-
 func (r Recipe) credentials(secrets recipes.Secrets) (qdevice.Credentials, error) {
 	authority, err := qdevice.Kept(secrets)
 	return qdevice.Credentials{Authority: authority, Valid: r.Device.Valid}, err

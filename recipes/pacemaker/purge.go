@@ -21,7 +21,7 @@ var _ tasks.Action = Purge{}
 // minutes. The nodes wait for each other, not for hrun, so that an interrupted run
 // cannot leave pacemaker stopped. One that needs no restart delays the others by 30 s.
 func (Purge) Do() sh.Script {
-	return rejoin.Around(sh.Lines(sh.Subshell(Pause{}.Script()), sh.Cmd("setsid", "--wait", "sh", "-c", restartTogether)))
+	return sh.Lines(rejoin.Await(), sh.Subshell(Pause{}.Script()), sh.Cmd("setsid", "--wait", "sh", "-c", restartTogether))
 }
 
 // restartTogether runs in a session of its own, which an interrupted run does not kill.

@@ -14,7 +14,7 @@ func TestPurgeWaitsForPacemakerToJoin(t *testing.T) {
 		"crm_node":     "echo a", "cibadmin": ":", "corosync-cpgtool": ":", "crm_mon": "exit 102",
 	})
 	r := host.Run(pacemaker.Purge{Removed: []string{"b"}}.Do() + ` && cat "$ROOT"/log`)
-	if r.Stdout != "probed\nstop\nstart\nprobed\n" {
+	if r.Stdout != "probed\nstop\nstart\n" {
 		t.Errorf("%+v", r)
 	}
 }

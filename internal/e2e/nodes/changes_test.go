@@ -177,6 +177,9 @@ func (l trial) restarts(t *testing.T) {
 	l.On(t, name(1), "crm_attribute --name maintenance-mode --update true")
 	l.Edit(t, "cluster: haproxy-cluster", "cluster: renamed")
 	l.nodes(t, first(2), arbiter, "auth_key: "+strings.Repeat("k", 128))
+	// The arbiter rejects the new name until the last stages. A run that starts late must still get there.
+	l.killed(t, "handler restart corosync everywhere")
+	l.Eventually(t, name(1), "crm_mon -1 | grep -q 'Online: . hapx-node01 hapx-node02 .'")
 	l.lossless(t, "a new key and name, in an administrator's maintenance mode")
 	l.On(t, name(1), `[ "$(crm_attribute --name maintenance-mode --query --quiet)" = true ] && crm_attribute --name maintenance-mode --delete`)
 	l.managed(t, 3)

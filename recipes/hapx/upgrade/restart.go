@@ -1,8 +1,10 @@
 package upgrade
 
 import (
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/internal/cluster/rejoin"
+	"github.com/hrun-dev/hrun/recipes/pacemaker"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/systemd"
@@ -19,4 +21,6 @@ type restartOnceJoined struct {
 	tasks.Refuser `definition:"instead"` // saved plans hold the plain action
 }
 
-func (r restartOnceJoined) Do() sh.Script { return rejoin.Around(r.Refuser.Do()) }
+func (r restartOnceJoined) Do() sh.Script {
+	return sh.Lines(rejoin.Await(), program.Timestamp(pacemaker.RestartHandler), sh.Subshell(r.Refuser.Do()))
+}

@@ -3,9 +3,6 @@
 // If a node is stopped sooner, the coordinator sends it the probes of its resources together
 // with the order to shut down, and gets no answer. It then does nothing until the probes time
 // out, after two minutes by default, and restarts the resources, which might run on both nodes.
-//
-// Plain systemd tasks and actions do not wait, since programs and the host record identify them
-// by their type. So the restarts that come before them also wait afterwards.
 package rejoin
 
 import (
@@ -33,6 +30,3 @@ func await(within time.Duration) sh.Script {
 	change, _ := until.Plan("not yet\n") // fails only for other output
 	return sh.Group(sh.Subshell(change.Script()) + " || :")
 }
-
-// Around puts [Await] before and after a script that restarts pacemaker.
-func Around(restart sh.Script) sh.Script { return sh.Lines(Await(), sh.Subshell(restart), Await()) }

@@ -57,35 +57,22 @@ func TestJoined(t *testing.T) {
 	}
 }
 
-func TestAround(t *testing.T) {
-	const (
-		restart sh.Script = `echo restart >>"$ROOT"/log`
-		// Pacemaker takes two tries to join, and starts over at a restart.
-		slow = `last=$(tail -n 1 "$ROOT"/log)
-if [ "$last" = joining ]; then echo joined >>"$ROOT"/log; else echo joining >>"$ROOT"/log; exit 105; fi`
-	)
+func TestAwait(t *testing.T) {
+	const slow = `if [ -e "$ROOT"/tried ]; then echo joined >"$ROOT"/log; else : >"$ROOT"/tried; exit 105; fi`
 	for name, c := range map[string]struct {
 		systemctl, cibadmin string
-		restart             sh.Script
+		within              time.Duration
 		want                string
 	}{
-		"slow to join":   {":", slow, restart, "joining\njoined\nrestart\njoining\njoined\nstatus 0\n"},
-		"stopped":        {"exit 3", slow, restart, "restart\nstatus 0\n"},
-		"missing tool":   {":", "exit 127", restart, "restart\nstatus 0\n"},
-		"failed restart": {":", slow, restart + "; exit 5", "joining\njoined\nrestart\nstatus 5\n"},
+		"slow to join": {":", slow, time.Hour, "joined"},
+		"stopped":      {"exit 3", "exit 102", time.Hour, ""},
+		"missing tool": {":", "echo not found >&2; exit 127", time.Hour, "not found"},
+		"never joins":  {":", "exit 105", time.Second, "timed out after 1 s: pacemaker has joined the cluster"},
 	} {
 		host := taskstest.NewHost(t, "dash", map[string]string{"systemctl": c.systemctl, "cibadmin": c.cibadmin, "crm_node": "echo a", "crm_simulate": ":"})
-		r := host.Run(`: >"$ROOT"/log` + "\n" + Around(c.restart) + "\n" + `echo "status $?" | cat "$ROOT"/log -`)
-		if r.Stdout != c.want {
+		r := host.Run(sh.Lines(`: >"$ROOT"/log`, await(c.within), `cat "$ROOT"/log`))
+		if r.Status != 0 || strings.TrimSpace(r.Stdout+r.Stderr) != c.want {
 			t.Errorf("%s: %+v, want %q", name, r, c.want)
 		}
-	}
-}
-
-func TestAwaitGivesUpWithoutFailing(t *testing.T) {
-	host := taskstest.NewHost(t, "dash", map[string]string{"systemctl": ":", "crm_node": "exit 102"})
-	r := host.Run(await(time.Second))
-	if r.Status != 0 || !strings.Contains(r.Stderr, "timed out after 1 s: pacemaker has joined") {
-		t.Errorf("%+v", r)
 	}
 }
