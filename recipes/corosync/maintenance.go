@@ -42,8 +42,8 @@ func (m *Maintenance) warning(event string) string {
 
 // restart returns the action that restarts corosync. It enters maintenance mode
 // again, in case somebody ended it after an interrupted run. later names the handlers
-// that the restart may satisfy.
-func (m *Maintenance) restart(later ...string) tasks.Action {
+// that the restart satisfies, so that pacemaker is not stopped again while it joins.
+func (m *Maintenance) restart(later []string) tasks.Action {
 	plain := systemd.Restart("corosync")
 	if m == nil {
 		return plain

@@ -150,22 +150,18 @@ func (m Member) handlers(h *recipes.Host) map[kind][]*recipes.Handler {
 	step := func(name string, size recipes.Size) *recipes.Rolling {
 		return &recipes.Rolling{Name: m.Cluster + " " + name, Serial: recipes.Batches{size}}
 	}
-	var dependents []string
-	for _, unit := range m.Then {
-		dependents = append(dependents, "restart "+unit)
-	}
 	var enter, purge, then, leave []*recipes.Handler
 	if m.Maintenance != nil {
 		enter = declare(EnterMaintenance, entering(m.Maintenance.Enter), step("pause", recipes.Hosts(1)))
 	}
-	everywhere := declare(RestartEverywhere, m.Maintenance.restart(append([]string{Restart}, dependents...)...), step("everywhere", recipes.Percent(100)))
+	everywhere := declare(RestartEverywhere, m.Maintenance.restart(m.restarts()), step("everywhere", recipes.Percent(100)))
 	reload := declare(Reload, m.reload(), step("reload", recipes.Hosts(1)))
 	if m.Maintenance != nil && m.Maintenance.Purge != nil {
 		purge = declare(PurgeNodes, m.Maintenance.Purge, step("purge", recipes.Percent(100)))
 	}
-	restart := declare(Restart, m.Maintenance.restart(dependents...), m.Rolling)
-	for i, unit := range m.Then {
-		then = append(then, declare(dependents[i], systemd.Restart(unit), m.Rolling)...)
+	restart := declare(Restart, m.Maintenance.restart(m.restarts()), m.Rolling)
+	for _, unit := range m.Then {
+		then = append(then, declare("restart "+unit, systemd.Restart(unit), m.Rolling)...)
 	}
 	if m.Maintenance != nil {
 		leave = declare(LeaveMaintenance, m.Maintenance.Leave, step("resume", recipes.Hosts(1)))
@@ -176,4 +172,13 @@ func (m Member) handlers(h *recipes.Host) map[kind][]*recipes.Handler {
 		nodeList:  slices.Concat(enter, reload, purge, leave),
 		tuning:    reload,
 	}
+}
+
+// restarts returns the names of the handlers that restart one member at a time.
+func (m Member) restarts() []string {
+	names := []string{Restart}
+	for _, unit := range m.Then {
+		names = append(names, "restart "+unit)
+	}
+	return names
 }

@@ -23,6 +23,7 @@ type reload struct {
 
 	Addresses   string // ID=ADDRESS of each node, between blanks
 	Maintenance *Maintenance
+	Later       []string `definition:"-"` // handlers that a restart satisfies
 }
 
 var _ tasks.Action = reload{}
@@ -33,7 +34,7 @@ func (m Member) reload() reload {
 		ids[i] = n.ID
 	}
 	slices.Sort(ids)
-	r := reload{Cluster: m.Cluster, IDs: " ", Quorum: len(m.Nodes)/2 + 1, Addresses: " ", Maintenance: m.Maintenance}
+	r := reload{Cluster: m.Cluster, IDs: " ", Quorum: len(m.Nodes)/2 + 1, Addresses: " ", Maintenance: m.Maintenance, Later: m.restarts()}
 	for _, n := range m.Nodes {
 		r.Addresses += fmt.Sprintf("%d=%s ", n.ID, n.Address)
 	}
@@ -121,7 +122,7 @@ timeout 20 corosync-cfgtool -R || exit
 [ "$(token)" = "$before" ] || timeout 20 corosync-cfgtool -R || exit
 %[12]s
 )`, r.IDs, r.Quorum, len(words)+r.Device, sh.Quote(r.Cluster), r.Device,
-		sh.Quote(r.Addresses), r.Maintenance.restart().Do(), len(words), r.Maintenance.enter(), r.Maintenance.passive(), minority, checkLog))
+		sh.Quote(r.Addresses), r.Maintenance.restart(r.Later).Do(), len(words), r.Maintenance.enter(), r.Maintenance.passive(), minority, checkLog))
 }
 
 // Paid tells whether corosync does not run, or has started since.

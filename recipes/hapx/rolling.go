@@ -4,7 +4,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/corosync"
-	"github.com/hrun-dev/hrun/recipes/internal/cluster/loaded"
 	"github.com/hrun-dev/hrun/recipes/internal/cluster/maintenance"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
 	"github.com/hrun-dev/hrun/recipes/qdevice"
@@ -25,19 +24,24 @@ func (r Recipe) rolling(names []string) *recipes.Rolling {
 	return rolling
 }
 
-// freeIfRestarted exempts a node from the gates if it has only markers left to remove. After a
-// restart of all nodes, the cluster may lack quorum until the last handler ends wait_for_all.
+// freeIfRestarted lets a node remove its satisfied markers without a turn, and so without gates.
+// After a restart of all nodes, the cluster may lack quorum until the last handler ends wait_for_all.
 func freeIfRestarted() sh.Script {
-	pending := func(handler, unit string) sh.Script {
-		return loaded.Pending(program.Marker{Name: handler, Action: systemd.Restart(unit)})
+	probe := func(handler, unit string) sh.Script {
+		return "marker() " + sh.Subshell(program.Marker{Name: handler, Action: systemd.Restart(unit)}.Probe())
 	}
-	restarts := sh.Group(pending(corosync.Restart, "corosync") + " || " + pending(pacemaker.RestartHandler, "pacemaker"))
-	return "if " + pacemaker.Paused + " && ! " + restarts + "; then echo free; exit 0; fi\n"
+	return "if " + pacemaker.Paused + `; then
+` + probe(corosync.Restart, "corosync") + `
+corosync=$(marker)
+` + probe(pacemaker.RestartHandler, "pacemaker") + `
+case $corosync,$(marker) in none,paid|paid,paid) echo free; exit 0 ;; esac
+fi
+`
 }
 
-// voteGate waits for the arbiter's vote, except during a change of corosync. Its restarts run in
-// maintenance mode, where the vote is not needed, and the arbiter may reject the node until a
-// later stage has renewed its certificate.
+// voteGate waits for the arbiter's vote only if pacemaker restarts alone. A change of corosync
+// runs in maintenance mode, where the vote is not needed, and the arbiter may reject the node
+// until a later stage has renewed its certificate.
 type voteGate struct {
 	wait.Until
 	Plain tasks.Task `definition:"instead"` // saved plans hold it

@@ -41,10 +41,13 @@ func TestOnlyANodeWithNothingToRestartSkipsTheGates(t *testing.T) {
 		markers map[string]string
 		want    string
 	}{
-		"both have restarted":   {true, map[string]string{corosync.Restart: satisfied, pacemaker.RestartHandler: satisfied}, "free"},
-		"corosync is due":       {true, map[string]string{corosync.Restart: due, pacemaker.RestartHandler: satisfied}, "ranked"},
-		"pacemaker is due":      {true, map[string]string{pacemaker.RestartHandler: due}, "ranked"},
-		"a check, of no change": {false, nil, "ranked"},
+		"both have restarted":                 {true, map[string]string{corosync.Restart: satisfied, pacemaker.RestartHandler: satisfied}, "free"},
+		"corosync is due":                     {true, map[string]string{corosync.Restart: due, pacemaker.RestartHandler: satisfied}, "ranked"},
+		"pacemaker is due":                    {true, map[string]string{pacemaker.RestartHandler: due}, "ranked"},
+		"one marker is left":                  {true, map[string]string{pacemaker.RestartHandler: satisfied}, "free"},
+		"a probe fails":                       {true, map[string]string{corosync.Restart: "damaged!", pacemaker.RestartHandler: satisfied}, "ranked"},
+		"a check has only planned the change": {true, nil, "ranked"},
+		"not paused":                          {false, map[string]string{pacemaker.RestartHandler: satisfied}, "ranked"},
 	} {
 		got := onNode(t, c.paused, c.markers, freeIfRestarted()+"echo ranked")
 		if got != c.want {

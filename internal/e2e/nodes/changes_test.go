@@ -177,7 +177,7 @@ func (l trial) restarts(t *testing.T) {
 	l.On(t, name(1), "crm_attribute --name maintenance-mode --update true")
 	l.Edit(t, "cluster: haproxy-cluster", "cluster: renamed")
 	l.nodes(t, first(2), arbiter, "auth_key: "+strings.Repeat("k", 128))
-	// The arbiter rejects the new name until the last stages. A run that starts late must still get there.
+	// The arbiter rejects the new name until a late stage. The next run must reach it, even once the nodes have rejoined.
 	l.killed(t, "handler restart corosync everywhere")
 	l.Eventually(t, name(1), "crm_mon -1 | grep -q 'Online: . hapx-node01 hapx-node02 .'")
 	l.lossless(t, "a new key and name, in an administrator's maintenance mode")

@@ -64,9 +64,9 @@ func TestAwait(t *testing.T) {
 		within              time.Duration
 		want                string
 	}{
-		"slow to join": {":", slow, time.Hour, "joined"},
-		"stopped":      {"exit 3", "exit 102", time.Hour, ""},
-		"missing tool": {":", "echo not found >&2; exit 127", time.Hour, "not found"},
+		"slow to join": {":", slow, time.Minute, "joined"},
+		"stopped":      {"exit 3", "exit 102", time.Minute, ""},
+		"missing tool": {":", "echo not found >&2; exit 127", time.Minute, "not found"},
 		"never joins":  {":", "exit 105", time.Second, "timed out after 1 s: pacemaker has joined the cluster"},
 	} {
 		host := taskstest.NewHost(t, "dash", map[string]string{"systemctl": c.systemctl, "cibadmin": c.cibadmin, "crm_node": "echo a", "crm_simulate": ":"})
