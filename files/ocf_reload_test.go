@@ -108,6 +108,55 @@ func TestAgentInheritsHaproxy(t *testing.T) {
 	a.awaitAnswer("")
 }
 
+// startAsAnotherAgent starts a daemon with an agent's environment, and returns its process ID.
+func (a *agent) startAsAnotherAgent(pidfile string, flags ...string) (pid string) {
+	a.t.Helper()
+	if err := os.Mkdir(filepath.Join(a.dir, "run"), 0o755); err != nil {
+		a.t.Fatal(err)
+	}
+	cmd := exec.Command("haproxy", append(flags, "-p", pidfile, "-f", filepath.Join(a.dir, "haproxy.cfg"), "-D")...)
+	cmd.Env = a.env
+	if err := cmd.Run(); err != nil {
+		a.t.Fatal(err)
+	}
+	a.awaitAnswer("one")
+	text, err := os.ReadFile(pidfile)
+	if err != nil {
+		a.t.Fatal(err)
+	}
+	return strings.TrimSpace(string(text))
+}
+
+// It would otherwise keep its ports, and serve some clients with the old configuration.
+func TestAgentReplacesTheHaproxyOfAnyAgent(t *testing.T) {
+	t.Parallel()
+	testenv.NeedPrograms(t, "haproxy")
+	for name, c := range map[string]struct {
+		pidfile string
+		flags   []string
+		monitor int
+		action  string
+	}{
+		"a daemon":         {"pid", nil, success, "reload"},
+		"a master":         {"pid", []string{"-W"}, success, "reload"},
+		"another pid file": {"other", nil, generic, "start"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			a := newAgent(t)
+			old := a.startAsAnotherAgent(filepath.Join(a.dir, c.pidfile), c.flags...)
+			a.want("monitor", c.monitor)
+			a.configure("two")
+			a.want(c.action, success)
+			waittest.Until(t, "the old haproxy ends", func() bool {
+				command, _ := os.ReadFile("/proc/" + old + "/cmdline")
+				return len(command) == 0
+			})
+			a.awaitAnswer("two")
+			a.want("monitor", success)
+		})
+	}
+}
+
 func TestAgentLogsFromChroot(t *testing.T) {
 	t.Parallel()
 	testenv.NeedRoot(t)

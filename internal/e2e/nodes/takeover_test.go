@@ -48,6 +48,7 @@ func (l trial) takeover(t *testing.T) {
 	l.announces(t, 0, "corosync restarts in maintenance mode")
 	l.lossless(t, "takeover")
 	l.managed(t, 2)
+	l.Eventually(t, l.active(t, name(1)), "! pgrep -f '^haproxy -D'") // the one that the old agent has started
 	for _, n := range first(2) {
 		for _, file := range []string{"/etc/corosync/authkey", "/etc/corosync/corosync.conf", "/etc/haproxy/haproxy.cfg", "/usr/lib/ocf/resource.d/heartbeat/haproxy"} {
 			l.On(t, n, "grep -q 'made by hand' "+file+".~1~")
