@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -108,14 +109,16 @@ func TestAgentInheritsHaproxy(t *testing.T) {
 	a.awaitAnswer("")
 }
 
-// startAsAnotherAgent starts a daemon with an agent's environment, and returns its process ID.
-func (a *agent) startAsAnotherAgent(pidfile string, flags ...string) (pid string) {
+// startAsAnotherAgent starts a daemon with the environment of the agent that this one replaces, and
+// returns its process ID. variables override that environment.
+func (a *agent) startAsAnotherAgent(pidfile string, flags []string, variables ...string) (pid string) {
 	a.t.Helper()
-	if err := os.Mkdir(filepath.Join(a.dir, "run"), 0o755); err != nil {
+	if err := os.MkdirAll(filepath.Join(a.dir, "run"), 0o755); err != nil {
 		a.t.Fatal(err)
 	}
-	cmd := exec.Command("haproxy", append(flags, "-p", pidfile, "-f", filepath.Join(a.dir, "haproxy.cfg"), "-D")...)
-	cmd.Env = a.env
+	pidfile = filepath.Join(a.dir, pidfile)
+	cmd := exec.Command("haproxy", slices.Concat(flags, []string{"-p", pidfile, "-D", "--", a.dir + "//haproxy.cfg"})...)
+	cmd.Env = slices.Concat(a.env, []string{"OCF_RESOURCE_PROVIDER=heartbeat", "OCF_RESOURCE_TYPE=haproxy"}, variables)
 	if err := cmd.Run(); err != nil {
 		a.t.Fatal(err)
 	}
@@ -127,32 +130,56 @@ func (a *agent) startAsAnotherAgent(pidfile string, flags ...string) (pid string
 	return strings.TrimSpace(string(text))
 }
 
+func runs(pid string) bool {
+	command, _ := os.ReadFile("/proc/" + pid + "/cmdline")
+	return len(command) > 0
+}
+
 // It would otherwise keep its ports, and serve some clients with the old configuration.
-func TestAgentReplacesTheHaproxyOfAnyAgent(t *testing.T) {
+func TestAgentReplacesTheHaproxyOfItsPredecessor(t *testing.T) {
 	t.Parallel()
 	testenv.NeedPrograms(t, "haproxy")
 	for name, c := range map[string]struct {
 		pidfile string
 		flags   []string
+		beside  bool // this agent's own runs already
 		monitor int
 		action  string
 	}{
-		"a daemon":         {"pid", nil, success, "reload"},
-		"a master":         {"pid", []string{"-W"}, success, "reload"},
-		"another pid file": {"other", nil, generic, "start"},
+		"a daemon":         {"pid", nil, false, success, "reload"},
+		"a master":         {"pid", []string{"-W"}, false, success, "reload"},
+		"another pid file": {"other", nil, false, generic, "start"},
+		"beside its own":   {"other", nil, true, success, "reload"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			a := newAgent(t)
-			old := a.startAsAnotherAgent(filepath.Join(a.dir, c.pidfile), c.flags...)
+			if c.beside {
+				a.want("start", success)
+			}
+			old := a.startAsAnotherAgent(c.pidfile, c.flags)
 			a.want("monitor", c.monitor)
 			a.configure("two")
 			a.want(c.action, success)
-			waittest.Until(t, "the old haproxy ends", func() bool {
-				command, _ := os.ReadFile("/proc/" + old + "/cmdline")
-				return len(command) == 0
-			})
+			waittest.Until(t, "the old haproxy ends", func() bool { return !runs(old) })
 			a.awaitAnswer("two")
 			a.want("monitor", success)
+		})
+	}
+}
+
+func TestAgentLeavesOtherResourcesAlone(t *testing.T) {
+	t.Parallel()
+	testenv.NeedPrograms(t, "haproxy")
+	for _, variable := range []string{"OCF_RESOURCE_PROVIDER=site", "OCF_RESOURCE_TYPE=anything", "OCF_RESKEY_config=/etc/other.cfg"} {
+		t.Run(variable, func(t *testing.T) {
+			a := newAgent(t)
+			other := a.startAsAnotherAgent("other", nil, variable)
+			defer func() { _ = exec.Command("sh", "-c", "kill "+other).Run() }()
+			a.want("monitor", notRunning)
+			a.want("stop", success)
+			if !runs(other) {
+				t.Error("it has been stopped")
+			}
 		})
 	}
 }
