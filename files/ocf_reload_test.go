@@ -167,6 +167,22 @@ func TestAgentReplacesTheHaproxyOfItsPredecessor(t *testing.T) {
 	}
 }
 
+// Under pacemaker, the agent's shell is called haproxy too, and has the same environment.
+func TestAgentDoesNotCountItself(t *testing.T) {
+	t.Parallel()
+	a := newAgent(t)
+	shell := filepath.Join(a.dir, "haproxy")
+	if err := os.Symlink("/bin/sh", shell); err != nil {
+		t.Fatal(err)
+	}
+	cmd := &exec.Cmd{Path: shell, Args: []string{"/bin/sh", "ocf/haproxy", "monitor"}}
+	cmd.Env = slices.Concat(a.env, []string{"OCF_RESOURCE_PROVIDER=heartbeat", "OCF_RESOURCE_TYPE=haproxy"})
+	out, _ := cmd.CombinedOutput()
+	if code := cmd.ProcessState.ExitCode(); code != notRunning {
+		t.Errorf("monitor returned %d, want %d: %s", code, notRunning, out)
+	}
+}
+
 func TestAgentLeavesOtherResourcesAlone(t *testing.T) {
 	t.Parallel()
 	testenv.NeedPrograms(t, "haproxy")
