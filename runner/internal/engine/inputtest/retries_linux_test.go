@@ -48,6 +48,21 @@ func TestRetryWithTheSameCacheFailsAgain(t *testing.T) {
 		shop.expectFailure(t.Context(), "is out of date")
 		shop.expectFailure(t.Context(), refusedBefore)
 	})
+	t.Run("beside a step that reads the file each time", func(t *testing.T) {
+		var cached func() string
+		shop := newSite(t, rewrite, func(s *site, p *recipes.Play) error {
+			s.addBuild(p)
+			bodies := map[string]string{"out": cached(), "other": string(recipes.Must(os.ReadFile(s.dir + "/app")))}
+			return on(p, "web", func(h *recipes.Host) {
+				for name, body := range bodies {
+					h.Do(file.Content{Path: s.dir + "/" + name, Body: body})
+				}
+			})
+		})
+		cached = library.Cached(shop.dir + "/app")
+		shop.expectFailure(t.Context(), "is out of date")
+		shop.expectFailure(t.Context(), refusedBefore)
+	})
 	t.Run("unless it is filled again", func(t *testing.T) {
 		var cached func() string
 		shop := newSite(t, rewrite, func(s *site, p *recipes.Play) error {

@@ -71,7 +71,7 @@ func (r Refusal) Add(s stepid.Step) {
 	}
 }
 
-// verdict says what a later run has done with the old content.
+// verdict says what a later run has done with the old content. Of two hosts' verdicts, the greater counts.
 type verdict int
 
 const (
@@ -83,37 +83,82 @@ const (
 
 func (r Refusal) judge(later Run) verdict {
 	if len(r.showing) > 0 {
-		return r.judgeByContent(later.Reached)
+		return r.judgeByContent(later)
 	}
 	return r.judgeByIdentity(later)
 }
 
-// judgeByContent lets a step with the new content outweigh another with the old, which may be a constant.
-func (r Refusal) judgeByContent(steps []stepid.Step) verdict {
-	keys := map[key]bool{}
-	lines := map[string]bool{} // a title may change with the content
-	for id := range r.showing {
-		keys[id.key] = true
-		lines[id.key.line] = true
+// judgeByContent takes each host separately, since its steps may get the file in another way.
+func (r Refusal) judgeByContent(later Run) verdict {
+	listed := byHost(later.Listed)
+	worst := unrelated
+	for host, reached := range byHost(later.Reached) {
+		worst = max(worst, r.judgeHost(host, listed[host], reached))
 	}
-	withOld, withNew := map[key]bool{}, map[key]bool{}
+	return worst
+}
+
+func byHost(steps []stepid.Step) map[string][]stepid.Step {
+	found := map[string][]stepid.Step{}
 	for _, s := range steps {
+		found[s.Host] = append(found[s.Host], s)
+	}
+	return found
+}
+
+// judgeHost lets a step that has gone from the old content to the new outweigh another with the old, which may be a
+// constant. Any other step with the new content proves nothing, since it may never have used the cache.
+func (r Refusal) judgeHost(host string, listed, reached []stepid.Step) verdict {
+	shownHere, shownAnywhere := r.keysShowing(host)
+	withOld, withNew := map[key]bool{}, map[key]bool{}
+	for _, s := range reached {
 		switch {
-		case !lines[s.Line]:
-		case keys[keyOf(s)] && r.file.OldIn(s.Texts), r.showing[identityOf(s)]:
+		case shownAnywhere[keyOf(s)] && r.file.OldIn(s.Texts), r.showing[identityOf(s)]:
 			withOld[keyOf(s)] = true
 		case r.file.NewIn(s.Texts):
 			withNew[keyOf(s)] = true
 		}
 	}
 	maps.DeleteFunc(withNew, func(k key, _ bool) bool { return withOld[k] })
-	switch {
-	case len(withNew) > 0:
-		return replaced
-	case len(withOld) > 0:
+
+	retitled := linesMissing(shownHere, listed) // a title may change with the content
+	for k := range withNew {
+		switch {
+		case shownHere[k], retitled[k.line]:
+			return replaced
+		case len(shownHere) == 0 && shownAnywhere[k]: // the hosts that were refused may still get the old content
+			return unrelated
+		}
+	}
+	if len(withOld) > 0 {
 		return repeated
 	}
 	return unrelated
+}
+
+// keysShowing returns the steps that have shown the old content on one host, and those on all.
+func (r Refusal) keysShowing(host string) (here, anywhere map[key]bool) {
+	here, anywhere = map[key]bool{}, map[key]bool{}
+	for id := range r.showing {
+		anywhere[id.key] = true
+		if id.host == host {
+			here[id.key] = true
+		}
+	}
+	return here, anywhere
+}
+
+// linesMissing returns the lines of the keys that no step has.
+func linesMissing(keys map[key]bool, steps []stepid.Step) map[string]bool {
+	missing := maps.Clone(keys)
+	for _, s := range steps {
+		delete(missing, keyOf(s))
+	}
+	lines := map[string]bool{}
+	for k := range missing {
+		lines[k.line] = true
+	}
+	return lines
 }
 
 // judgeByIdentity is for steps that may be independent of the change. So it is only certain if all are the same,

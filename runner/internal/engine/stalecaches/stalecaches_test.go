@@ -66,6 +66,8 @@ func TestRetryWithOtherSteps(t *testing.T) {
 	file := changedFile(t)
 	release := func(age time.Duration) string { return "release " + time.Now().Add(-age).Format(time.RFC3339) }
 	showing := steps{step("web", "page", "1.4.0"), step("db", "page", "steady")}
+	fresh := step("web", "other", "1.5.0") // it has never used the cache
+	withConstant := steps{showing[0], step("web", "oldest supported", "1.4.0")}
 	encoded := steps{step("web", "page", "MS40LjA"), step("web", "unit", "steady"), step("db", "page", "MS40LjA")}
 	for name, c := range map[string]struct {
 		refused, later steps
@@ -79,6 +81,15 @@ func TestRetryWithOtherSteps(t *testing.T) {
 		"new on only one host":        {showing, steps{showing[0], step("db", "page", "1.5.0")}, "fails"},
 		"a title with the version":    {showing, steps{step("web", "page 1.5.0", "1.5.0")}, "forgets"},
 		"a title with the time":       {steps{step("web", release(2*time.Second), "1.4.0")}, steps{step("web", release(0), "1.4.0")}, "fails"},
+
+		"beside a step with new content": {showing, steps{showing[0], fresh}, "fails"},
+		"new content on another host":    {showing, steps{showing[0], step("db", "other", "1.5.0")}, "fails"},
+		"only that other host":           {showing, steps{step("db", "other", "1.5.0")}, "passes"},
+		"only a host that had it new":    {showing, steps{step("db", "page", "1.5.0")}, "passes"},
+		"new beside a constant":          {withConstant, steps{step("web", "page", "1.5.0"), withConstant[1]}, "forgets"},
+		"a new title beside a constant":  {withConstant, steps{step("web", "page 1.5.0", "1.5.0"), withConstant[1]}, "forgets"},
+		"the same on another host":       {withConstant, steps{step("web2", "page", "1.5.0"), step("web2", "oldest supported", "1.4.0")}, "passes"},
+		"hosts with their own steps":     {steps{showing[0], step("db", "schema", "1.4.0")}, steps{showing[0], fresh}, "fails"},
 
 		"encoded, and the same":        {encoded, encoded, "fails"},
 		"encoded, on fewer hosts":      {encoded, encoded[2:], "warns"},
