@@ -3,6 +3,7 @@ package haproxy
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -52,8 +53,9 @@ func TestTheUnitIsTheManagers(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := h.Work[len(h.Work)-1]; got.Task != want {
-			t.Errorf("managed by %q: %+v, want %+v", manager, got.Task, want)
+		units := slices.DeleteFunc(h.Work, func(w recipes.Work) bool { return w.Task.String() != "unit haproxy" })
+		if len(units) != 1 || units[0].Task != want {
+			t.Errorf("managed by %q: %+v, want %+v", manager, units, want)
 		}
 	}
 }

@@ -31,5 +31,6 @@ func ExampleProxy() {
 	// mount point /var/lib/haproxy/dev/log
 	// drop-in 10-hrun of haproxy.service
 	// unit haproxy
+	// duplicate haproxy instances
 	// reload haproxy
 }

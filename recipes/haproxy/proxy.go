@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/duplicate"
 	"github.com/hrun-dev/hrun/recipes/internal/cluster/relay"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/packages"
@@ -160,7 +161,7 @@ func (p Proxy) on(h *recipes.Host, firewall recipes.Role) error {
 		h.Do(systemd.Unit{Name: "haproxy", Boot: systemd.Disabled})
 	default:
 		prepareUnit(h, unitSettings)
-		h.Do(systemd.Running("haproxy"))
+		h.Do(systemd.Running("haproxy"), duplicate.Check{})
 	}
 	return nil
 }

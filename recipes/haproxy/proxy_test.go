@@ -30,7 +30,7 @@ file /usr/local/sbin/proxy-loaded -> record haproxy's files
 `
 	const unit = "file /etc/tmpfiles.d/hrun-haproxy.conf\ndirectory /run/haproxy\nmount point /var/lib/haproxy/dev/log\ndrop-in 10-hrun of haproxy.service\nunit haproxy\n"
 	for manager, tail := range map[Manager]string{
-		Systemd:       unit,
+		Systemd:       unit + "duplicate haproxy instances\n",
 		PacemakerUnit: unit,
 		Pacemaker: `directory /usr/lib/ocf
 directory /usr/lib/ocf/resource.d

@@ -151,6 +151,7 @@ func Example() {
 	// systemctl reloads the cluster's haproxy
 	// --- service
 	// resources are started
+	// duplicate haproxy instances
 	// --- holders
 	// each VIP has exactly one holder
 	// --- interfaces

@@ -127,5 +127,6 @@ func Example() {
 	// --- service
 	// haproxy runs
 	// keepalived runs
+	// duplicate haproxy instances
 	// the control plane is at 192.168.1.100:6443
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/duplicate"
 	"github.com/hrun-dev/hrun/recipes/internal/cluster/health"
 	"github.com/hrun-dev/hrun/recipes/internal/cluster/link"
 	"github.com/hrun-dev/hrun/recipes/keepalived"
@@ -31,7 +32,7 @@ func (r Recipe) holders(p *recipes.Play, nodes []inventory.Host, routers []keepa
 	})).Tags = []string{recipes.Always}
 	// If the last stage were read-only, the nodes would be unlocked and probed again.
 	p.Stage("service", nodes, recipes.RoleFunc(func(h *recipes.Host) error {
-		h.Do(running(h.Name, "haproxy"), running(h.Name, "keepalived"))
+		h.Do(running(h.Name, "haproxy"), running(h.Name, "keepalived"), duplicate.Check{})
 		return nil
 	})).Tags = []string{recipes.Always}
 }

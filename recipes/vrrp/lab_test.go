@@ -91,7 +91,7 @@ func TestLabVRRP(t *testing.T) {
 	}
 	later := soak.Subset(t, 1, part{"Split", split}, part{"Verified", verified}, part{"FailsOver", failsOver}, part{"PutBack", putBack},
 		part{"Alerts", shared(clustertest.Cluster.Alerts)}, part{"Stop", shared(clustertest.Cluster.Stop)})
-	for _, part := range append([]part{{"Refused", refused}, {"Moves", moves}}, later...) {
+	for _, part := range append([]part{{"Refused", refused}, {"Moves", moves}, {"SecondProxy", secondProxy}}, later...) {
 		if !t.Run(part.name, func(t *testing.T) { part.test(t, l) }) {
 			break // the next one builds on it
 		}

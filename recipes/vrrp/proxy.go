@@ -1,8 +1,11 @@
 package vrrp
 
 import (
+	"slices"
+
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/duplicate"
 	"github.com/hrun-dev/hrun/recipes/internal/cluster/health"
 	"github.com/hrun-dev/hrun/recipes/internal/cluster/liveness"
 	"github.com/hrun-dev/hrun/recipes/internal/cluster/rollback"
@@ -11,7 +14,13 @@ import (
 
 // proxyRole installs haproxy and the firewall.
 func (r Recipe) proxyRole(nodes []inventory.Host, firewall recipes.Role) recipes.Role {
-	return liveness.Watched{Proxy: r.rollback(nodes).Around(r.Proxy.Behind(firewall)), NoWatchdog: r.NoSupervision}
+	proxy := recipes.RoleFunc(func(h *recipes.Host) error {
+		err := r.Proxy.Behind(firewall).On(h)
+		// The last stage has this check, where it cannot hold up a repair of keepalived.
+		h.Work = slices.DeleteFunc(h.Work, func(w recipes.Work) bool { return w.Task.String() == duplicate.Task })
+		return err
+	})
+	return liveness.Watched{Proxy: r.rollback(nodes).Around(proxy), NoWatchdog: r.NoSupervision}
 }
 
 func (r Recipe) rollback(nodes []inventory.Host) rollback.Guard {

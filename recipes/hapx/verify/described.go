@@ -7,6 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/corosync"
 	"github.com/hrun-dev/hrun/recipes/internal/cluster/availability"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/duplicate"
 	"github.com/hrun-dev/hrun/recipes/internal/cluster/link"
 	"github.com/hrun-dev/hrun/recipes/internal/cluster/partition"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
@@ -41,6 +42,6 @@ func aboutHealth(w recipes.Work) bool {
 	_, serving := w.Task.(pacemaker.Serving)
 	name := w.Task.String()
 	checks := []string{link.UpTask, link.SomewhereTask, partition.Task, partition.HoldersTask,
-		availability.Task, corosync.Participants{}.String()}
+		availability.Task, duplicate.Task, corosync.Participants{}.String()}
 	return serving || slices.Contains(checks, name) || strings.HasPrefix(name, "wait until ")
 }

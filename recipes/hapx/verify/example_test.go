@@ -48,6 +48,7 @@ func Example() {
 	// room on the file systems
 	// haproxy accepts its configuration
 	// haproxy is where the address is
+	// duplicate haproxy instances
 	// no cluster change is unfinished
 	// servers of kubernetes-master-nodes
 	// --- links of hapx-node01, changes nothing: true

@@ -68,6 +68,7 @@ func Example() {
 	// systemd watches keepalived
 	// haproxy accepts its configuration
 	// haproxy answers
+	// duplicate haproxy instances
 	// servers of k8s-masters
 	// expect that the gateway 192.168.1.1 answers
 	// --- router of localhost, changes nothing: true

@@ -2,6 +2,7 @@ package verify
 
 import (
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/duplicate"
 	"github.com/hrun-dev/hrun/recipes/internal/cluster/health"
 	"github.com/hrun-dev/hrun/recipes/internal/cluster/link"
 	"github.com/hrun-dev/hrun/recipes/internal/cluster/supervise"
@@ -26,7 +27,7 @@ func (r Recipe) machine(routers []keepalived.Named) recipes.Role {
 		if !r.NoSupervision {
 			h.Do(r.watched())
 		}
-		h.Do(health.Accepted(configuration), Answers(proxy.Socket))
+		h.Do(health.Accepted(configuration), Answers(proxy.Socket), duplicate.Check{})
 		h.Do(health.ServersOf(proxy, r.Verify.Backends)...)
 		if r.Gateway.IsValid() {
 			h.Do(vrrp.AnswersUser(r.Gateway, r.Router.WithDefaults().ScriptUser))

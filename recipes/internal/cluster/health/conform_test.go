@@ -111,7 +111,7 @@ func TestServersConform(t *testing.T) {
 	}
 	const run = `"$0" 600 & ` + awaitHaproxy
 	h := alone(run, nil)(t, "dash")
-	if r := h.Run(task("none")(h.Root).Probe()); r.Status == 0 || !strings.Contains(r.Stderr, "haproxy runs, and tells nothing of its servers at") {
+	if r := h.Run(task("none")(h.Root).Probe()); r.Status == 0 || !strings.Contains(r.Stderr, "its runtime API does not answer at") {
 		t.Errorf("a haproxy without its socket: %+v", r)
 	}
 	h = taskstest.NewHost(t, "dash", nil)

@@ -84,7 +84,7 @@ if (!$haproxy) {
 		next if (<$comm> // "") ne "haproxy\n";
 		open my $cmdline, "<", "$_/cmdline" or next;
 		my $command = (<$cmdline> // "") =~ tr/\0/ /r;
-		die "haproxy runs, and tells nothing of its servers at $path: $why\n" if $command && $command !~ m{` + namesakes + `};
+		die "haproxy runs, but its runtime API does not answer at $path: $why; if a second haproxy has replaced that socket, only a restart restores it\n" if $command && $command !~ m{` + namesakes + `};
 	}
 	print "away\n";
 	exit;

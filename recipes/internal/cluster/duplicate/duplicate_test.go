@@ -1,0 +1,133 @@
+package duplicate_test
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/duplicate"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
+	"github.com/hrun-dev/hrun/tasks/taskstest"
+)
+
+// node defines functions that start haproxy with a bind line. "managed" is the one in the PID file, "stale" has read
+// an earlier version of its configuration, and "other" has its own. Each sets $pid.
+const node sh.Script = `set -e
+mount -t tmpfs none /run
+mount -t tmpfs none /etc/haproxy
+ip link set lo up
+start() {
+	printf 'global\nmaxconn 10\nlisten a\ntimeout client 1s\ntimeout server 1s\ntimeout connect 1s\nbind %s\n' "$1" >"$2"
+	rm -f "$3"
+	haproxy -q -D -f "$2" -p "$3" $4
+	until [ -s "$3" ] && read -r pid <"$3" && { [ -z "$4" ] || pgrep -P "$pid" >/dev/null; }; do sleep 0.02; done
+}
+managed() { start "$1" /etc/haproxy/haproxy.cfg /run/haproxy.pid -W; }
+stale() { start "$1" /etc/haproxy/haproxy.cfg /run/other.pid; }
+other() { start "$1" /run/other.cfg /run/other.pid -W; }
+`
+
+// onNode runs a script in namespaces that have no other processes, and that end with it.
+func onNode(t *testing.T, shell string, script sh.Script) string {
+	t.Helper()
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "haproxy", "ip", "pgrep", "ss")
+	isolated := sh.Cmd("timeout", "100", "unshare", "--net", "--pid", "--kill-child", "--mount-proc", shell, "-c", string(node+script))
+	result := taskstest.NewHost(t, "dash", nil).Run(isolated)
+	if result.Err() != nil {
+		t.Fatal(result.Err())
+	}
+	return result.Stdout
+}
+
+func TestWithHAProxy(t *testing.T) {
+	for started, want := range map[sh.Script]string{
+		":":           "",
+		"managed :80": "",
+
+		"stale :80; managed :80":                     "listens on 0.0.0.0:80",
+		"managed :80; other :80":                     "listens on 0.0.0.0:80",
+		"managed :80,:443; stale :81,:443":           "listens on 0.0.0.0:443",
+		"managed 127.0.0.2:80; other 127.0.0.2:80":   "listens on 127.0.0.2:80",
+		"stale 127.0.0.2:80; managed :80":            "listens on 127.0.0.2:80",
+		"stale :80; managed 127.0.0.2:80":            "listens on 0.0.0.0:80",
+		"other :80; managed ':::80 v4v6'":            "listens on 0.0.0.0:80",
+		"stale '[::1]:80'; managed '[::]:80 v6only'": "listens on [::1]:80",
+
+		"managed :80; other :8080":                 "",
+		"managed :80; other 127.0.0.2:80":          "",
+		"managed 127.0.0.2:80; stale 127.0.0.3:80": "",
+		"managed :80; stale '[::]:80 v6only'":      "",
+		"managed :80; other :81; other :81":        "",
+	} {
+		for _, shell := range []string{"dash", "bash"} {
+			check := duplicate.Check{Agent: true}
+			_, err := check.Plan(onNode(t, shell, started+"\nset +e\n"+check.Probe()))
+			if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+				t.Errorf("%s, in %s: the error is %v, want %q", started, shell, err, want)
+			}
+		}
+	}
+}
+
+func TestHintStopsOnlyTheDuplicates(t *testing.T) {
+	check := duplicate.Check{Agent: true}
+	printed := onNode(t, "dash", "stale :80; first=$pid; managed :80; other :80; echo $first $pid\nset +e\n"+check.Probe())
+	pids, probed, _ := strings.Cut(printed, "\n")
+	first, second, _ := strings.Cut(pids, " ")
+	_, err := check.Plan(probed)
+	stop := stoppedBy(err)
+	if stop != first+" "+second && stop != second+" "+first {
+		t.Errorf("the hint stops %q, want %q", stop, pids)
+	}
+}
+
+// stoppedBy returns the process IDs that the hint of an error would stop.
+func stoppedBy(err error) string {
+	var hinter tasks.Hinter
+	if !errors.As(err, &hinter) {
+		return ""
+	}
+	_, rest, _ := strings.Cut(hinter.Hint(), "kill -s USR1 ")
+	pids, _, _ := strings.Cut(rest, "\n")
+	return pids
+}
+
+func TestWhichIsManaged(t *testing.T) {
+	const sockets = `worker 11 10
+LISTEN 0 4096 0.0.0.0:80 0.0.0.0:* users:(("haproxy",pid=11,fd=7))
+LISTEN 0 4096 0.0.0.0:80 0.0.0.0:* users:(("haproxy",pid=20,fd=5))
+LISTEN 0 128 0.0.0.0:22 0.0.0.0:* users:(("sshd",pid=5,fd=3))
+LISTEN 0 64 0.0.0.0:2049 0.0.0.0:*
+`
+	for name, c := range map[string]struct {
+		agent         bool
+		masters, stop string
+	}{
+		"the PID file was overwritten": {false, "master 10 unit\nmaster 20 pidfile\n", "20"},
+		"the unit has a leftover":      {false, "master 10 unit\nmaster 20 pidfile unit\n", "10"},
+		"the unit beside the agent":    {true, "master 10 unit\nmaster 20 pidfile\n", "10"},
+		"a container has such a unit":  {false, "master 9 unit\nmaster 10 unit\nmaster 20\n", "20"},
+		"neither is managed":           {false, "master 10\nmaster 20\n", ""},
+	} {
+		_, err := duplicate.Check{Agent: c.agent}.Plan(c.masters + sockets)
+		stop := stoppedBy(err)
+		if stop != c.stop || (err == nil) != (c.stop == "") {
+			t.Errorf("%s: it would stop %q, want %q; the error is %v", name, stop, c.stop, err)
+		}
+	}
+}
+
+func TestMissingToolIsNoAnswer(t *testing.T) {
+	var check duplicate.Check
+	change, err := check.Plan(onNode(t, "dash", "stale :80; managed :80\nset +e\nPATH=/nonexistent\n"+check.Probe()))
+	if err != nil || !strings.Contains(change.Warning, "cannot tell") {
+		t.Errorf("the warning is %q, and the error %v", change.Warning, err)
+	}
+	_, err = check.Plan("master 10\nmaster 20\nState Recv-Q\n")
+	if err == nil {
+		t.Error("unknown output has passed")
+	}
+}
