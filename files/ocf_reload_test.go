@@ -68,13 +68,13 @@ func TestAgentDiagnosisNeverStarts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, body, _ := strings.Cut(script, "\nalerts() (")
-	body, _, _ = strings.Cut(body, "\n)\n")
+	_, functions, _ := strings.Cut(script, "\nalerts() (")
+	functions, _, _ = strings.Cut("alerts() ("+functions, "\n# reload ")
 	for extra, want := range map[string]string{"": "", "global\n  chroot /proc/missing\n": "its chroot /proc/missing is not a directory\n"} {
 		a := newAgent(t)
 		a.write("haproxy.cfg", "listen a\n  bind "+filepath.Join(a.dir, "a.sock")+"\n"+extra)
 		// This stand-in drops the time limit, so haproxy has to end by itself.
-		cmd := exec.Command("sh", "-c", `timeout() { shift 3; command timeout 60 "$@"; echo $? >status; }; (`+body+"\n); cat status")
+		cmd := exec.Command("sh", "-c", `timeout() { shift 3; command timeout 60 "$@"; echo $? >status; }; `+functions+"\nalerts; cat status")
 		cmd.Dir, cmd.Env = a.dir, append(os.Environ(), "OCF_RESKEY_binary=/usr/sbin/haproxy", "OCF_RESKEY_config=haproxy.cfg")
 		if out, err := cmd.CombinedOutput(); err != nil || string(out) != want+"1\n" {
 			t.Errorf("%q: %v: %s", extra, err, out)
@@ -164,6 +164,46 @@ func TestAgentReplacesTheHaproxyOfItsPredecessor(t *testing.T) {
 			a.awaitAnswer("two")
 			a.want("monitor", success)
 		})
+	}
+}
+
+// haproxy enters its chroot after it has stopped the one that it replaces.
+func TestAgentReportsAReplacementThatCannotRun(t *testing.T) {
+	t.Parallel()
+	testenv.NeedPrograms(t, "haproxy")
+	a := newAgent(t)
+	a.extend(patient)
+	a.startAsAnotherAgent("pid", nil)
+	a.configure("two")
+	a.extend("global\n  chroot /proc/missing\n")
+	a.want("reload", generic)
+	a.awaitAnswer("one")
+
+	// The agent does not test a relative path. An open connection keeps the old process alive.
+	a.occupy(1, "tcp", "127.0.0.1:"+strconv.Itoa(a.port), request)
+	a.configure("two")
+	a.extend("global\n  chroot missing\n")
+	a.want("reload", generic)
+}
+
+func TestAgentInheritsOnlyItsOwnPidFile(t *testing.T) {
+	t.Parallel()
+	testenv.NeedPrograms(t, "/usr/sbin/haproxy")
+	a := newAgent(t)
+	a.want("start", success)
+	a.extend("global\n  daemon\n")
+	if err := exec.Command("/usr/sbin/haproxy", "-f", filepath.Join(a.dir, "haproxy.cfg"), "-p", a.pidfile+".test").Run(); err != nil {
+		t.Fatal(err)
+	}
+	text, err := os.ReadFile(a.pidfile + ".test")
+	if err != nil {
+		t.Fatal(err)
+	}
+	other := strings.TrimSpace(string(text))
+	defer func() { _ = exec.Command("sh", "-c", "kill "+other).Run() }()
+	a.want("stop", success)
+	if !runs(other) {
+		t.Error("it has been stopped")
 	}
 }
 

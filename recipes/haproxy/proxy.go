@@ -161,9 +161,18 @@ func (p Proxy) on(h *recipes.Host, firewall recipes.Role) error {
 		h.Do(systemd.Unit{Name: "haproxy", Boot: systemd.Disabled})
 	default:
 		prepareUnit(h, unitSettings)
-		h.Do(systemd.Running("haproxy"), duplicate.Check{})
+		h.Do(systemd.Running("haproxy"), p.duplicates())
 	}
 	return nil
+}
+
+// duplicates returns a check that precedes the reload, so it goes by the new listeners.
+func (p Proxy) duplicates() duplicate.Check {
+	next := []netip.AddrPort{}
+	for _, l := range p.Listeners() {
+		next = append(next, netip.AddrPortFrom(l.Address, l.Port))
+	}
+	return duplicate.Check{Next: next}
 }
 
 func (p Proxy) reload(h *recipes.Host) *recipes.Handler {

@@ -6,6 +6,7 @@ package duplicate
 
 import (
 	"fmt"
+	"net/netip"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
@@ -19,6 +20,10 @@ const Task = "duplicate haproxy instances"
 // Check fails if there is such a haproxy. It does not stop it, since that one may be serving on purpose.
 type Check struct {
 	Agent bool // pacemaker's resource agent runs the managed haproxy, and not haproxy.service
+
+	// Next has the addresses of a configuration that the managed haproxy may not have loaded yet. The check
+	// then leaves out the ports that it is about to close. Nil means that it stays as it is.
+	Next []netip.AddrPort
 }
 
 var (
@@ -33,17 +38,18 @@ func (Check) String() string { return Task }
 func (Check) Probe() sh.Script { return listInstances }
 
 const listInstances sh.Script = `set +f
-second_named() { { read -r second_name <"/proc/$1/comm"; } 2>/dev/null && [ "${second_name#haproxy}" != "$second_name" ]; }
 second_masters= second_workers=
-for second_id in /proc/[0-9]*; do
-	second_id=${second_id#/proc/}
-	second_named "$second_id" && { read -r second_stat <"/proc/$second_id/stat"; } 2>/dev/null || continue
+for second_dir in /proc/[0-9]*; do
+	{ read -r second_name <"$second_dir/comm"; } 2>/dev/null || continue
+	case $second_name in haproxy*) ;; *) continue ;; esac
+	{ read -r second_stat <"$second_dir/stat"; } 2>/dev/null || continue
 	set -- ${second_stat##*") "} # the state and the parent; see proc_pid_stat(5)
-	if second_named "$2"; then
-		second_workers="${second_workers}worker $second_id $2
+	{ read -r second_parent <"/proc/$2/comm"; } 2>/dev/null || second_parent=
+	if [ "$second_parent" = "$second_name" ]; then
+		second_workers="${second_workers}worker ${second_dir#/proc/} $2
 "
 	elif [ "$1" != Z ]; then
-		second_masters="$second_masters $second_id"
+		second_masters="$second_masters ${second_dir#/proc/}"
 	fi
 done
 set -- $second_masters
@@ -57,7 +63,10 @@ else
 		printf 'master %s' "$second_id"
 		[ "$second_id" != "$second_recorded" ] || printf ' pidfile'
 		! grep -qs '/haproxy[.]service$' "/proc/$second_id/cgroup" || printf ' unit'
-		! tr '\0' '\n' 2>/dev/null <"/proc/$second_id/cmdline" | grep -qxF /etc/haproxy/haproxy.cfg || printf ' config'
+		second_args= # the paths of a container are its own
+		[ ! "/proc/$second_id/ns/pid" -ef /proc/self/ns/pid ] || second_args=$(tr '\0' ' ' 2>/dev/null <"/proc/$second_id/cmdline")
+		case $second_args in *' /etc/haproxy/haproxy.cfg '*) printf ' config' ;; esac
+		case $second_args in *' -W -D -p /run/haproxy.pid -f /etc/haproxy/haproxy.cfg ') printf ' agent' ;; esac
 		echo
 	done
 	printf %s "$second_workers"
@@ -72,21 +81,27 @@ func (c Check) Question() tasks.Question {
 // Effects are none, because the task only reads.
 func (Check) Effects(string) tasks.Effects { return tasks.Effects{} }
 
-// Plan returns an error that names each duplicate, and the command that stops them.
+// Plan returns an error that names each duplicate, and the command that stops them. It warns if it cannot tell.
 func (c Check) Plan(got string) (tasks.Change, error) {
 	if got == "no ss\n" {
-		const problem = "several instances of haproxy run, and hrun cannot tell whether they share a port: install ss, from the package iproute2 or iproute"
-		return tasks.Change{Warning: warning.UncheckedDaemon.Label(problem)}, nil
+		return unknown("install ss, from the package iproute2 or iproute"), nil
 	}
-	listening, err := parse(got)
+	n, err := parse(got)
 	if err != nil {
 		return tasks.Change{}, err
 	}
-	found := c.duplicatesAmong(listening)
-	if len(found) == 0 {
-		return tasks.Change{}, nil
+	found := c.duplicatesAmong(n.listening())
+	switch {
+	case len(found) > 0:
+		return tasks.Change{}, found
+	case n.sharesHiddenSocket():
+		return unknown("ss does not show who listens, which needs root and CAP_SYS_PTRACE"), nil
 	}
-	return tasks.Change{}, found
+	return tasks.Change{}, nil
+}
+
+func unknown(why string) tasks.Change {
+	return tasks.Change{Warning: warning.UncheckedDaemon.Label("several instances of haproxy run, and hrun cannot tell whether they share a port: " + why)}
 }
 
 // Sample simulates a host with at most one haproxy.
@@ -106,7 +121,7 @@ func (all duplicates) Error() string {
 	for _, d := range all {
 		found = append(found, fmt.Sprintf("process %s listens on %s beside the managed haproxy, process %s", d.pid, d.socket, d.managed))
 	}
-	return strings.Join(found, "; ") + ". Reloads do not reach it, so some clients may get an old configuration"
+	return strings.Join(found, "; ") + ". Reloads reach only the managed one, so some clients may get an old configuration"
 }
 
 // Hint implements [tasks.Hinter].
@@ -115,7 +130,7 @@ func (all duplicates) Hint() string {
 	for _, d := range all {
 		pids = append(pids, d.pid)
 	}
-	return "on this node, inspect it with: ps -o pid,lstart,unit,args -p " + strings.Join(pids, ",") + "\n" +
+	return "on this node, inspect the duplicate with: ps -o pid,lstart,unit,args -p " + strings.Join(pids, ",") + "\n" +
 		"to stop it once its connections end, run: kill -s USR1 " + strings.Join(pids, " ") + "\n" +
 		"if it was started later with the same configuration, it has replaced the runtime API socket: restart the managed haproxy too"
 }

@@ -2,6 +2,7 @@ package duplicate_test
 
 import (
 	"errors"
+	"net/netip"
 	"strings"
 	"testing"
 
@@ -12,8 +13,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
-// node defines functions that start haproxy with a bind line. "managed" is the one in the PID file, "stale" has read
-// an earlier version of its configuration, and "other" has its own. Each sets $pid.
+// node defines functions that start haproxy with a bind line. "managed" has the agent's arguments, "stale" has read
+// an earlier version of its configuration, and "other" has its own. Each sets $pid. "contained" follows the managed
+// one, and has its own PID namespace.
 const node sh.Script = `set -e
 mount -t tmpfs none /run
 mount -t tmpfs none /etc/haproxy
@@ -21,12 +23,17 @@ ip link set lo up
 start() {
 	printf 'global\nmaxconn 10\nlisten a\ntimeout client 1s\ntimeout server 1s\ntimeout connect 1s\nbind %s\n' "$1" >"$2"
 	rm -f "$3"
-	haproxy -q -D -f "$2" -p "$3" $4
+	haproxy -q $4 -D -p "$3" -f "$2"
 	until [ -s "$3" ] && read -r pid <"$3" && { [ -z "$4" ] || pgrep -P "$pid" >/dev/null; }; do sleep 0.02; done
 }
 managed() { start "$1" /etc/haproxy/haproxy.cfg /run/haproxy.pid -W; }
 stale() { start "$1" /etc/haproxy/haproxy.cfg /run/other.pid; }
 other() { start "$1" /run/other.cfg /run/other.pid -W; }
+contained() {
+	sed -i "s/^bind .*/bind $1/" /etc/haproxy/haproxy.cfg
+	unshare --pid --fork haproxy -q -f /etc/haproxy/haproxy.cfg >/dev/null 2>&1 &
+	until [ "$(ss -Hltn | wc -l)" = 2 ]; do sleep 0.02; done
+}
 `
 
 // onNode runs a script in namespaces that have no other processes, and that end with it.
@@ -61,6 +68,8 @@ func TestWithHAProxy(t *testing.T) {
 		"managed 127.0.0.2:80; stale 127.0.0.3:80": "",
 		"managed :80; stale '[::]:80 v6only'":      "",
 		"managed :80; other :81; other :81":        "",
+		"managed :80; contained 127.0.0.2:80":      "",
+		"managed :80; contained :80":               "listens on 0.0.0.0:80",
 	} {
 		for _, shell := range []string{"dash", "bash"} {
 			check := duplicate.Check{Agent: true}
@@ -74,7 +83,8 @@ func TestWithHAProxy(t *testing.T) {
 
 func TestHintStopsOnlyTheDuplicates(t *testing.T) {
 	check := duplicate.Check{Agent: true}
-	printed := onNode(t, "dash", "stale :80; first=$pid; managed :80; other :80; echo $first $pid\nset +e\n"+check.Probe())
+	printed := onNode(t, "dash", "stale :80; first=$pid; managed :80; start :80 /run/other.cfg /run/haproxy.pid -W\n"+ // this overwrites the PID file
+		"echo $first $pid\nset +e\n"+check.Probe())
 	pids, probed, _ := strings.Cut(printed, "\n")
 	first, second, _ := strings.Cut(pids, " ")
 	_, err := check.Plan(probed)
@@ -95,20 +105,22 @@ func stoppedBy(err error) string {
 	return pids
 }
 
-func TestWhichIsManaged(t *testing.T) {
-	const sockets = `worker 11 10
+const sockets = `worker 11 10
 LISTEN 0 4096 0.0.0.0:80 0.0.0.0:* users:(("haproxy",pid=11,fd=7))
 LISTEN 0 4096 0.0.0.0:80 0.0.0.0:* users:(("haproxy",pid=20,fd=5))
 LISTEN 0 128 0.0.0.0:22 0.0.0.0:* users:(("sshd",pid=5,fd=3))
 LISTEN 0 64 0.0.0.0:2049 0.0.0.0:*
 `
+
+func TestWhichIsManaged(t *testing.T) {
 	for name, c := range map[string]struct {
 		agent         bool
 		masters, stop string
 	}{
 		"the PID file was overwritten": {false, "master 10 unit\nmaster 20 pidfile\n", "20"},
 		"the unit has a leftover":      {false, "master 10 unit\nmaster 20 pidfile unit\n", "10"},
-		"the unit beside the agent":    {true, "master 10 unit\nmaster 20 pidfile\n", "10"},
+		"the unit beside the agent":    {true, "master 10 pidfile unit\nmaster 20 agent\n", "10"},
+		"an inherited one":             {true, "master 10\nmaster 20 pidfile\n", "10"},
 		"a container has such a unit":  {false, "master 9 unit\nmaster 10 unit\nmaster 20\n", "20"},
 		"neither is managed":           {false, "master 10\nmaster 20\n", ""},
 	} {
@@ -116,6 +128,42 @@ LISTEN 0 64 0.0.0.0:2049 0.0.0.0:*
 		stop := stoppedBy(err)
 		if stop != c.stop || (err == nil) != (c.stop == "") {
 			t.Errorf("%s: it would stop %q, want %q; the error is %v", name, stop, c.stop, err)
+		}
+	}
+}
+
+func TestBeforeAReload(t *testing.T) {
+	const (
+		masters = "master 10 unit\nmaster 20\n"
+		apart   = `LISTEN 0 4096 0.0.0.0:81 0.0.0.0:* users:(("haproxy",pid=10,fd=7))
+LISTEN 0 4096 0.0.0.0:80 0.0.0.0:* users:(("haproxy",pid=20,fd=5))
+`
+	)
+	at := netip.MustParseAddrPort
+	for name, c := range map[string]struct {
+		sockets string
+		next    netip.AddrPort
+		fails   bool
+	}{
+		"it leaves the shared port":   {sockets, at("0.0.0.0:81"), false},
+		"it stays there":              {sockets, at("0.0.0.0:80"), true},
+		"it stays, with a host name":  {sockets, netip.AddrPortFrom(netip.Addr{}, 80), true},
+		"it would share another port": {apart, at("0.0.0.0:80"), true},
+		"it would only take IPv6":     {apart, at("[::1]:80"), false},
+	} {
+		_, err := duplicate.Check{Next: []netip.AddrPort{c.next}}.Plan(masters + c.sockets)
+		if (err != nil) != c.fails {
+			t.Errorf("%s: the error is %v", name, err)
+		}
+	}
+}
+
+func TestHiddenOwnersAreNoAnswer(t *testing.T) {
+	const hidden = "LISTEN 0 4096 0.0.0.0:80 0.0.0.0:*\n"
+	for sockets, warns := range map[string]bool{hidden: false, hidden + hidden: true} {
+		change, err := duplicate.Check{}.Plan("master 10 unit\nmaster 20\n" + sockets)
+		if err != nil || strings.Contains(change.Warning, "cannot tell") != warns {
+			t.Errorf("%s: the warning is %q, and the error %v", sockets, change.Warning, err)
 		}
 	}
 }

@@ -1,25 +1,24 @@
 package duplicate
 
 import (
-	"fmt"
-	"regexp"
 	"slices"
-	"strings"
+	"strconv"
 )
 
 // instance is a haproxy with its workers.
 type instance struct {
 	pid        string
 	inUnit     bool // it belongs to haproxy.service
+	byAgent    bool // it has the resource agent's arguments
 	inPIDFile  bool
 	usesConfig bool // its arguments name the managed configuration
 	sockets    []socket
 }
 
-// rank is highest for the managed instance, and 0 for one that cannot be it. The unit counts for more, since a start
-// by hand can overwrite the PID file.
+// rank is highest for the managed instance, and 0 for one that cannot be it. The PID file counts least, since a
+// start by hand can overwrite it.
 func (c Check) rank(i *instance) (rank int) {
-	if i.inUnit && !c.Agent {
+	if c.Agent && i.byAgent || !c.Agent && i.inUnit {
 		rank += 2
 	}
 	if i.inPIDFile {
@@ -37,8 +36,9 @@ func (c Check) duplicatesAmong(listening []*instance) (found duplicates) {
 	if c.rank(managed) == 0 {
 		return nil
 	}
+	own := c.socketsOf(managed)
 	for _, other := range listening {
-		i := slices.IndexFunc(other.sockets, func(s socket) bool { return managed.competesWith(other, s) })
+		i := slices.IndexFunc(other.sockets, func(s socket) bool { return other.competes(s, own) })
 		if other != managed && i >= 0 {
 			found = append(found, duplicate{pid: other.pid, managed: managed.pid, socket: other.sockets[i]})
 		}
@@ -46,70 +46,27 @@ func (c Check) duplicatesAmong(listening []*instance) (found duplicates) {
 	return found
 }
 
-// competesWith accepts an instance with its own configuration that only takes one address of a wildcard, or
-// leaves one: that is a way to run two on purpose.
-func (i instance) competesWith(other *instance, theirs socket) bool {
-	return slices.ContainsFunc(i.sockets, func(own socket) bool {
-		overlap := own.covers(theirs) || theirs.covers(own)
-		return overlap && (other.usesConfig || own.isWildcard() == theirs.isWildcard())
-	})
-}
-
-// socket is a local address as ss(8) prints it, where "*" stands for both IP versions.
-type socket struct{ address, port string }
-
-func (s socket) String() string { return s.address + ":" + s.port }
-
-func (s socket) isWildcard() bool {
-	return s.address == "*" || s.address == "0.0.0.0" || s.address == "[::]"
-}
-
-// covers reports whether the socket can get all clients of another.
-func (s socket) covers(other socket) bool {
-	if s.port != other.port {
-		return false
+// socketsOf returns those that the managed instance has once it has loaded its configuration.
+func (c Check) socketsOf(managed *instance) (sockets []socket) {
+	if c.Next == nil {
+		return managed.sockets
 	}
-	isIPv6 := strings.HasPrefix(other.address, "[")
-	switch s.address {
-	case "*":
-		return true
-	case "0.0.0.0":
-		return !isIPv6 && other.address != "*"
-	case "[::]":
-		return isIPv6
-	}
-	return s.address == other.address
-}
-
-// parse returns the instances that have a listening socket. The lines come in this order:
-//
-//	master PID [pidfile] [unit] [config]
-//	worker PID PARENT
-//	LISTEN RECV-Q SEND-Q LOCAL PEER users:(("NAME",pid=PID,fd=FD),...)
-func parse(printed string) ([]*instance, error) {
-	var instances []*instance
-	byPID := map[string]*instance{}
-	user := regexp.MustCompile(`,pid=(\d+),`)
-	for line := range strings.Lines(printed) {
-		f := strings.Fields(line)
-		switch {
-		case len(f) >= 2 && f[0] == "master":
-			i := &instance{pid: f[1], inUnit: slices.Contains(f, "unit"), inPIDFile: slices.Contains(f, "pidfile"), usesConfig: slices.Contains(f, "config")}
-			instances = append(instances, i)
-			byPID[i.pid] = i
-		case len(f) == 3 && f[0] == "worker":
-			byPID[f[1]] = byPID[f[2]]
-		case len(f) >= 5 && f[0] == "LISTEN" && strings.Contains(f[3], ":"):
-			colon := strings.LastIndexByte(f[3], ':')
-			for _, match := range user.FindAllStringSubmatch(line, -1) {
-				i := byPID[match[1]]
-				if i != nil {
-					i.sockets = append(i.sockets, socket{f[3][:colon], f[3][colon+1:]})
-				}
-			}
-		default:
-			return nil, fmt.Errorf("the probe printed %q", line)
+	ports := map[string]bool{}
+	for _, next := range c.Next {
+		ports[strconv.Itoa(int(next.Port()))] = true
+		if next.IsValid() { // a host name has no address
+			sockets = append(sockets, socketAt(next.String()))
 		}
 	}
-	return slices.DeleteFunc(instances, func(i *instance) bool { return len(i.sockets) == 0 }), nil
+	kept := slices.DeleteFunc(slices.Clone(managed.sockets), func(s socket) bool { return !ports[s.port] })
+	return append(sockets, kept...)
+}
+
+// competes reports whether one of the instance's sockets takes clients from the managed ones. A wildcard beside a
+// single address is a way to run two on purpose, unless both have the same configuration file.
+func (i instance) competes(s socket, managed []socket) bool {
+	return slices.ContainsFunc(managed, func(m socket) bool {
+		overlap := m.covers(s) || s.covers(m)
+		return overlap && (i.usesConfig || m.isWildcard() == s.isWildcard())
+	})
 }

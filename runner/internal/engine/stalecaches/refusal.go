@@ -71,7 +71,7 @@ func (r Refusal) Add(s stepid.Step) {
 	}
 }
 
-// verdict says what a later run has done with the old content. Of two hosts' verdicts, the greater counts.
+// verdict says what a later run has done with the old content.
 type verdict int
 
 const (
@@ -88,14 +88,31 @@ func (r Refusal) judge(later Run) verdict {
 	return r.judgeByIdentity(later)
 }
 
-// judgeByContent takes each host separately, since its steps may get the file in another way.
+// judgeByContent lets a step that has gone from the old content to the new outweigh another with the old, which may
+// be a constant. Any other step with the new content proves nothing, since it may never have used the cache.
 func (r Refusal) judgeByContent(later Run) verdict {
+	old, renewed := map[key]bool{}, map[key]bool{}
+	onRefusedHost := false
 	listed := byHost(later.Listed)
-	worst := unrelated
 	for host, reached := range byHost(later.Reached) {
-		worst = max(worst, r.judgeHost(host, listed[host], reached))
+		shownHere, shownAnywhere := r.keysShowing(host)
+		withOld, withNew := r.contents(reached, shownAnywhere)
+		maps.Copy(old, withOld)
+		if len(shownHere) == 0 {
+			maps.Copy(renewed, common(shownAnywhere, withNew))
+			continue
+		}
+		found := renewedAmong(shownHere, withNew, listed[host])
+		maps.Copy(renewed, found)
+		onRefusedHost = onRefusedHost || len(found) > 0
 	}
-	return worst
+	switch {
+	case len(renewed) == 0 && len(old) > 0, len(common(renewed, old)) > 0:
+		return repeated
+	case onRefusedHost:
+		return replaced
+	}
+	return unrelated
 }
 
 func byHost(steps []stepid.Step) map[string][]stepid.Step {
@@ -104,36 +121,6 @@ func byHost(steps []stepid.Step) map[string][]stepid.Step {
 		found[s.Host] = append(found[s.Host], s)
 	}
 	return found
-}
-
-// judgeHost lets a step that has gone from the old content to the new outweigh another with the old, which may be a
-// constant. Any other step with the new content proves nothing, since it may never have used the cache.
-func (r Refusal) judgeHost(host string, listed, reached []stepid.Step) verdict {
-	shownHere, shownAnywhere := r.keysShowing(host)
-	withOld, withNew := map[key]bool{}, map[key]bool{}
-	for _, s := range reached {
-		switch {
-		case shownAnywhere[keyOf(s)] && r.file.OldIn(s.Texts), r.showing[identityOf(s)]:
-			withOld[keyOf(s)] = true
-		case r.file.NewIn(s.Texts):
-			withNew[keyOf(s)] = true
-		}
-	}
-	maps.DeleteFunc(withNew, func(k key, _ bool) bool { return withOld[k] })
-
-	retitled := linesMissing(shownHere, listed) // a title may change with the content
-	for k := range withNew {
-		switch {
-		case shownHere[k], retitled[k.line]:
-			return replaced
-		case len(shownHere) == 0 && shownAnywhere[k]: // the hosts that were refused may still get the old content
-			return unrelated
-		}
-	}
-	if len(withOld) > 0 {
-		return repeated
-	}
-	return unrelated
 }
 
 // keysShowing returns the steps that have shown the old content on one host, and those on all.
@@ -148,17 +135,44 @@ func (r Refusal) keysShowing(host string) (here, anywhere map[key]bool) {
 	return here, anywhere
 }
 
-// linesMissing returns the lines of the keys that no step has.
-func linesMissing(keys map[key]bool, steps []stepid.Step) map[string]bool {
-	missing := maps.Clone(keys)
+// contents returns which of the shown steps still have the old content, and which steps have the new.
+func (r Refusal) contents(steps []stepid.Step, shown map[key]bool) (withOld, withNew map[key]bool) {
+	withOld, withNew = map[key]bool{}, map[key]bool{}
 	for _, s := range steps {
-		delete(missing, keyOf(s))
+		switch {
+		case shown[keyOf(s)] && r.file.OldIn(s.Texts), r.showing[identityOf(s)]:
+			withOld[keyOf(s)] = true
+		case r.file.NewIn(s.Texts):
+			withNew[keyOf(s)] = true
+		}
 	}
-	lines := map[string]bool{}
-	for k := range missing {
-		lines[k.line] = true
+	return withOld, withNew
+}
+
+// renewedAmong returns the shown steps of a host that now have the new content. A title may change with the
+// content, so a step that is no longer listed counts if its line has another with the new content.
+func renewedAmong(shown, withNew map[key]bool, listed []stepid.Step) map[key]bool {
+	gone := maps.Clone(shown)
+	for _, s := range listed {
+		delete(gone, keyOf(s))
 	}
-	return lines
+	linesWithNew := map[string]bool{}
+	for k := range withNew {
+		linesWithNew[k.line] = true
+	}
+	renewed := common(shown, withNew)
+	for k := range gone {
+		if linesWithNew[k.line] {
+			renewed[k] = true
+		}
+	}
+	return renewed
+}
+
+func common(a, b map[key]bool) map[key]bool {
+	both := maps.Clone(a)
+	maps.DeleteFunc(both, func(k key, _ bool) bool { return !b[k] })
+	return both
 }
 
 // judgeByIdentity is for steps that may be independent of the change. So it is only certain if all are the same,

@@ -19,6 +19,7 @@ func isAddedCheck(title string) bool {
 		"corosync-qdevice has loaded its arbiter and algorithm",
 		"corosync-qdevice has loaded its other settings",
 		"corosync-qnetd has loaded its options",
+		"duplicate haproxy instances",
 		"haproxy has loaded its files",
 		"keepalived has loaded its configuration",
 		"rsyslog can open its log",
