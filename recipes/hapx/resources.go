@@ -6,8 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/recipes/haproxy"
-	"github.com/hrun-dev/hrun/recipes/internal/cluster/duplicate"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/health"
 	"github.com/hrun-dev/hrun/recipes/internal/cluster/link"
 	"github.com/hrun-dev/hrun/recipes/internal/cluster/partition"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
@@ -42,7 +41,7 @@ func (r Recipe) serving(p *recipes.Play, nodes, removed []inventory.Host) {
 		served = append(served, pacemaker.Served{ID: f.ID, Optional: true})
 	}
 	p.Stage("service", nodes, recipes.RoleFunc(func(h *recipes.Host) error {
-		h.Do(pacemaker.Serving{Node: h.Name, Resources: served}, duplicate.Check{Agent: r.proxy().ManagedBy == haproxy.Pacemaker})
+		h.Do(pacemaker.Serving{Node: h.Name, Resources: served}, health.Duplicates(r.Pacemaker.Proxy.ID, r.Pacemaker.Proxy.Agent, r.VIP.Addr()))
 		return nil
 	})).Tags = []string{recipes.Always}
 	partition.Holders{Nodes: nodes, Removed: removed, VIPs: r.VIPs()}.Stage(p)

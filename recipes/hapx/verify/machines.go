@@ -1,11 +1,8 @@
 package verify
 
 import (
-	"strings"
-
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/recipes/internal/cluster/duplicate"
 	"github.com/hrun-dev/hrun/recipes/internal/cluster/health"
 	"github.com/hrun-dev/hrun/recipes/internal/cluster/link"
 )
@@ -23,7 +20,7 @@ func (r Recipe) machines(p *recipes.Play, nodes []inventory.Host) error {
 			health.Space{Most: r.Verify.Full},
 			health.Accepted(configuration),
 			health.Follows(r.VIP.Addr()),
-			duplicate.Check{Agent: strings.HasPrefix(r.Pacemaker.Proxy.Agent, "ocf:")},
+			health.Duplicates(r.Pacemaker.Proxy.ID, r.Pacemaker.Proxy.Agent, r.VIP.Addr()),
 			health.Resumed(),
 		)
 		h.Do(health.ServersOf(proxy, r.Verify.Backends)...)

@@ -19,7 +19,7 @@ const Task = "duplicate haproxy instances"
 
 // Check fails if there is such a haproxy. It does not stop it, since that one may be serving on purpose.
 type Check struct {
-	Agent bool // pacemaker's resource agent runs the managed haproxy, and not haproxy.service
+	Agent *Agent // nil if haproxy.service runs the managed haproxy
 
 	// Next has the addresses of a configuration that the managed haproxy may not have loaded yet. The check
 	// then leaves out the ports that it is about to close. Nil means that it stays as it is.
@@ -33,45 +33,9 @@ var (
 
 func (Check) String() string { return Task }
 
-// Probe prints nothing, and starts no process, unless several instances run. An instance is a master with its
-// workers, or a process that has neither. Then it prints the lines that [parse] reads.
-func (Check) Probe() sh.Script { return listInstances }
-
-const listInstances sh.Script = `set +f
-second_masters= second_workers=
-for second_dir in /proc/[0-9]*; do
-	{ read -r second_name <"$second_dir/comm"; } 2>/dev/null || continue
-	case $second_name in haproxy*) ;; *) continue ;; esac
-	{ read -r second_stat <"$second_dir/stat"; } 2>/dev/null || continue
-	set -- ${second_stat##*") "} # the state and the parent; see proc_pid_stat(5)
-	{ read -r second_parent <"/proc/$2/comm"; } 2>/dev/null || second_parent=
-	if [ "$second_parent" = "$second_name" ]; then
-		second_workers="${second_workers}worker ${second_dir#/proc/} $2
-"
-	elif [ "$1" != Z ]; then
-		second_masters="$second_masters ${second_dir#/proc/}"
-	fi
-done
-set -- $second_masters
-if [ $# -lt 2 ]; then
-	:
-elif ! command -v ss >/dev/null; then
-	echo no ss
-else
-	{ read -r second_recorded </run/haproxy.pid; } 2>/dev/null || second_recorded=
-	for second_id; do
-		printf 'master %s' "$second_id"
-		[ "$second_id" != "$second_recorded" ] || printf ' pidfile'
-		! grep -qs '/haproxy[.]service$' "/proc/$second_id/cgroup" || printf ' unit'
-		second_args= # the paths of a container are its own
-		[ ! "/proc/$second_id/ns/pid" -ef /proc/self/ns/pid ] || second_args=$(tr '\0' ' ' 2>/dev/null <"/proc/$second_id/cmdline")
-		case $second_args in *' /etc/haproxy/haproxy.cfg '*) printf ' config' ;; esac
-		case $second_args in *' -W -D -p /run/haproxy.pid -f /etc/haproxy/haproxy.cfg ') printf ' agent' ;; esac
-		echo
-	done
-	printf %s "$second_workers"
-	ss -Hltnp
-fi`
+// Probe prints the lines that [parse] reads. It prints nothing, and starts no process, if at most the managed
+// instance runs.
+func (c Check) Probe() sh.Script { return findInstances + c.Agent.probe() + describeInstances }
 
 // Question implements [tasks.Questioner].
 func (c Check) Question() tasks.Question {
@@ -90,8 +54,10 @@ func (c Check) Plan(got string) (tasks.Change, error) {
 	if err != nil {
 		return tasks.Change{}, err
 	}
-	found := c.duplicatesAmong(n.listening())
+	found, unmanaged := c.duplicatesAmong(n.listening()), c.Agent.unmanagedOn(n)
 	switch {
+	case unmanaged != nil:
+		return tasks.Change{}, unmanaged
 	case len(found) > 0:
 		return tasks.Change{}, found
 	case n.sharesHiddenSocket():

@@ -36,6 +36,11 @@ contained() {
 }
 `
 
+// agent does not exist until a test writes it.
+func agent() *duplicate.Agent {
+	return &duplicate.Agent{Path: "/run/agent", Resource: "proxy", VIP: netip.MustParseAddr("192.0.2.100")}
+}
+
 // onNode runs a script in namespaces that have no other processes, and that end with it.
 func onNode(t *testing.T, shell string, script sh.Script) string {
 	t.Helper()
@@ -48,6 +53,8 @@ func onNode(t *testing.T, shell string, script sh.Script) string {
 	}
 	return result.Stdout
 }
+
+func shells() []string { return []string{"dash", "bash"} }
 
 func TestWithHAProxy(t *testing.T) {
 	for started, want := range map[sh.Script]string{
@@ -71,8 +78,8 @@ func TestWithHAProxy(t *testing.T) {
 		"managed :80; contained 127.0.0.2:80":      "",
 		"managed :80; contained :80":               "listens on 0.0.0.0:80",
 	} {
-		for _, shell := range []string{"dash", "bash"} {
-			check := duplicate.Check{Agent: true}
+		for _, shell := range shells() {
+			check := duplicate.Check{Agent: agent()}
 			_, err := check.Plan(onNode(t, shell, started+"\nset +e\n"+check.Probe()))
 			if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 				t.Errorf("%s, in %s: the error is %v, want %q", started, shell, err, want)
@@ -82,7 +89,7 @@ func TestWithHAProxy(t *testing.T) {
 }
 
 func TestHintStopsOnlyTheDuplicates(t *testing.T) {
-	check := duplicate.Check{Agent: true}
+	check := duplicate.Check{Agent: agent()}
 	printed := onNode(t, "dash", "stale :80; first=$pid; managed :80; start :80 /run/other.cfg /run/haproxy.pid -W\n"+ // this overwrites the PID file
 		"echo $first $pid\nset +e\n"+check.Probe())
 	pids, probed, _ := strings.Cut(printed, "\n")
@@ -105,6 +112,31 @@ func stoppedBy(err error) string {
 	return pids
 }
 
+func TestHAProxyThatTheAgentDoesNotKnow(t *testing.T) {
+	const (
+		active  = "ip address add 192.0.2.100/32 dev lo; "
+		stopped = "echo 'exit 7' >/run/agent; chmod +x /run/agent; "
+		running = "echo 'exit 0' >/run/agent; chmod +x /run/agent; "
+	)
+	for started, fails := range map[sh.Script]bool{
+		active + stopped + "stale :80":                                 true,
+		active + stopped + "start :80 /run/other.cfg /run/haproxy.pid": true,
+		active + stopped + "other :81":                                 false,
+		active + stopped + ":":                                         false,
+		active + stopped + "managed :80":                               false, // the agent is not asked
+		active + running + "stale :80":                                 false, // it has inherited that one
+		stopped + "stale :80":                                          false,
+	} {
+		for _, shell := range shells() {
+			check := duplicate.Check{Agent: agent()}
+			_, err := check.Plan(onNode(t, shell, started+"\nset +e\n"+check.Probe()))
+			if (err != nil) != fails || fails && stoppedBy(err) == "" {
+				t.Errorf("%s, in %s: the error is %v", started, shell, err)
+			}
+		}
+	}
+}
+
 const sockets = `worker 11 10
 LISTEN 0 4096 0.0.0.0:80 0.0.0.0:* users:(("haproxy",pid=11,fd=7))
 LISTEN 0 4096 0.0.0.0:80 0.0.0.0:* users:(("haproxy",pid=20,fd=5))
@@ -114,15 +146,15 @@ LISTEN 0 64 0.0.0.0:2049 0.0.0.0:*
 
 func TestWhichIsManaged(t *testing.T) {
 	for name, c := range map[string]struct {
-		agent         bool
+		agent         *duplicate.Agent
 		masters, stop string
 	}{
-		"the PID file was overwritten": {false, "master 10 unit\nmaster 20 pidfile\n", "20"},
-		"the unit has a leftover":      {false, "master 10 unit\nmaster 20 pidfile unit\n", "10"},
-		"the unit beside the agent":    {true, "master 10 pidfile unit\nmaster 20 agent\n", "10"},
-		"an inherited one":             {true, "master 10\nmaster 20 pidfile\n", "10"},
-		"a container has such a unit":  {false, "master 9 unit\nmaster 10 unit\nmaster 20\n", "20"},
-		"neither is managed":           {false, "master 10\nmaster 20\n", ""},
+		"the PID file was overwritten": {nil, "master 10 unit\nmaster 20 pidfile\n", "20"},
+		"the unit has a leftover":      {nil, "master 10 unit\nmaster 20 pidfile unit\n", "10"},
+		"the unit beside the agent":    {agent(), "master 10 pidfile unit\nmaster 20 agent\n", "10"},
+		"an inherited one":             {agent(), "master 10\nmaster 20 pidfile\n", "10"},
+		"a container has such a unit":  {nil, "master 9 unit\nmaster 10 unit\nmaster 20\n", "20"},
+		"neither is managed":           {nil, "master 10\nmaster 20\n", ""},
 	} {
 		_, err := duplicate.Check{Agent: c.agent}.Plan(c.masters + sockets)
 		stop := stoppedBy(err)

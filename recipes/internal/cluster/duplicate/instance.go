@@ -18,7 +18,7 @@ type instance struct {
 // rank is highest for the managed instance, and 0 for one that cannot be it. The PID file counts least, since a
 // start by hand can overwrite it.
 func (c Check) rank(i *instance) (rank int) {
-	if c.Agent && i.byAgent || !c.Agent && i.inUnit {
+	if c.Agent != nil && i.byAgent || c.Agent == nil && i.inUnit {
 		rank += 2
 	}
 	if i.inPIDFile {

@@ -2,7 +2,10 @@ package health
 
 import (
 	"net/netip"
+	"strings"
 
+	"github.com/hrun-dev/hrun/recipes/haproxy"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/duplicate"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -43,4 +46,12 @@ yes,) echo ` + sh.Word("haproxy runs here, and "+address.String()+" is not here:
 esac`,
 		Remedy: "on this node, check the resources with crm_mon -1, and find what started haproxy with ps -C haproxy -o args,ppid",
 	}
+}
+
+// Duplicates checks that no other haproxy takes the clients of a pacemaker resource, given by its ID and its agent.
+func Duplicates(resource, agent string, address netip.Addr) duplicate.Check {
+	if strings.HasPrefix(agent, "systemd:") {
+		return duplicate.Check{}
+	}
+	return duplicate.Check{Agent: &duplicate.Agent{Path: haproxy.AgentPath, Resource: resource, VIP: address}}
 }
