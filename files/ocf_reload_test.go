@@ -175,7 +175,7 @@ func TestAgentReportsAReplacementThatCannotRun(t *testing.T) {
 	a.extend(patient)
 	a.startAsAnotherAgent("pid", nil)
 	a.configure("two")
-	a.extend("global\n  chroot /proc/missing\n")
+	a.extend("global\n  chroot '/proc/missing'\n")
 	a.want("reload", generic)
 	a.awaitAnswer("one")
 

@@ -8,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/internal/cluster/duplicate"
 	"github.com/hrun-dev/hrun/recipes/internal/cluster/relay"
+	"github.com/hrun-dev/hrun/recipes/vip"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/packages"
 	"github.com/hrun-dev/hrun/tasks/systemd"
@@ -169,7 +170,7 @@ func (p Proxy) on(h *recipes.Host, firewall recipes.Role) error {
 // duplicates returns a check that precedes the reload, so it goes by the new listeners.
 func (p Proxy) duplicates() duplicate.Check {
 	next := []netip.AddrPort{}
-	for _, l := range p.Listeners() {
+	for _, l := range bindableOf("", p.sections(), vip.Kernel{}).Listeners {
 		next = append(next, netip.AddrPortFrom(l.Address, l.Port))
 	}
 	return duplicate.Check{Next: next}

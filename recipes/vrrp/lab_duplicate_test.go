@@ -14,7 +14,7 @@ import (
 // secondProxy starts haproxy by hand, beside the unit's. It overwrites the PID file, so only the unit tells
 // which is managed. The run must still make its other repairs.
 func secondProxy(t *testing.T, l pairOf) {
-	pid := l.On(t, "lb2", "haproxy -D -f /etc/haproxy/haproxy.cfg -p /run/haproxy.pid && systemctl disable -q keepalived && cat /run/haproxy.pid")
+	pid := l.On(t, "lb2", "haproxy -D -f /etc/haproxy/haproxy.cfg -p /run/haproxy.pid >/dev/null 2>&1 && systemctl disable -q keepalived && cat /run/haproxy.pid")
 	pid = strings.TrimSpace(pid)
 	for _, recipe := range []string{"vrrp/verify", "vrrp"} {
 		events, code := l.Events(t, recipe)

@@ -57,6 +57,7 @@ func (c *comparison) noteStaleCache(path string, steps []stepid.Step) {
 		refusal = stalecaches.NewRefusal(file, c.observation())
 		c.retries.refused[file.Path()] = refusal
 	}
+	refusal.AddStage(c.stepsRun())
 	for _, s := range steps {
 		if !s.Rescues {
 			refusal.Add(s)

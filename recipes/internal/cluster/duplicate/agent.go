@@ -14,37 +14,45 @@ type Agent struct {
 	VIP      netip.Addr // the node that has it also runs the resource
 }
 
-// probe has the masters as its arguments. It sets $second_state if haproxy runs on the active node, but the agent
+// ownAgent is a line of hrun's agent. A probe must not run any other, since that might change the node.
+const ownAgent = "# OCF resource agent for haproxy, run as a daemon with a master process and"
+
+// probe has the masters as its arguments. It sets $proxies_state if haproxy runs on the active node, but the agent
 // knows none. That happens if the agent that it has replaced left no trace of itself in the process. Pacemaker only
 // notices at its next monitor, and then starts a second one.
 func (a *Agent) probe() sh.Script {
 	if a == nil {
 		return ""
 	}
-	return `second_doubt=$#
-for second_id; do ! second_by_agent "$second_id" || second_doubt=0; done
-if [ $second_doubt != 0 ] && [ -x ` + sh.Word(a.Path) + ` ]; then
-	second_vip=$(` + sh.Cmd("ip", "-o", "address", "show", "to", a.VIP.String()) + `) || exit
-	[ -z "$second_vip" ] || ` + sh.Cmd("env", "OCF_ROOT=/usr/lib/ocf", "OCF_RESOURCE_INSTANCE=haproxy", a.Path, "status") + ` >/dev/null 2>&1
-	[ $? != 7 ] || second_state=unmanaged
+	return `proxies_unrecognized=$#
+for proxies_id; do ! proxies_by_agent "$proxies_id" || proxies_unrecognized=0; done
+if [ $proxies_unrecognized != 0 ] && ` + sh.Cmd("grep", "-qsF", ownAgent, a.Path) + `; then
+	proxies_vip=$(` + sh.Cmd("ip", "-o", "address", "show", "to", a.VIP.String()) + `) || exit
+	[ -z "$proxies_vip" ] || ` + a.status() + ` >/dev/null 2>&1
+	[ $? != 7 ] || proxies_state=unmanaged
 fi
 `
+}
+
+// status returns 0 if the agent's haproxy runs, and 7 if it knows none.
+func (a *Agent) status() sh.Script {
+	return sh.Cmd("env", "OCF_ROOT=/usr/lib/ocf", "OCF_RESOURCE_INSTANCE=haproxy", a.Path, "status")
 }
 
 // unmanagedOn returns an error for an instance that serves in place of the managed one, or nil.
 func (a *Agent) unmanagedOn(n node) error {
 	for _, i := range n.listening() {
 		if n.unmanaged && (i.usesConfig || i.inPIDFile) {
-			return unmanagedError{pid: i.pid, socket: i.sockets[0], resource: a.Resource}
+			return unmanagedError{pid: i.pid, socket: i.sockets[0], agent: a}
 		}
 	}
 	return nil
 }
 
 type unmanagedError struct {
-	pid      string
-	socket   socket
-	resource string
+	pid    string
+	socket socket
+	agent  *Agent
 }
 
 func (e unmanagedError) Error() string {
@@ -52,8 +60,9 @@ func (e unmanagedError) Error() string {
 		e.pid, e.socket)
 }
 
-// Hint starts the new process first, so that no client is refused.
+// Hint stops the process only once the new one runs. Pacemaker starts none in maintenance mode.
 func (e unmanagedError) Hint() string {
-	return "to replace it, on this node, run: " + string(sh.Cmd("crm_resource", "--refresh", "--resource", e.resource)) +
-		" && crm_resource --wait && kill -s USR1 " + e.pid
+	refresh := sh.Cmd("crm_resource", "--refresh", "--resource", e.agent.Resource)
+	return fmt.Sprintf("to replace it, outside maintenance mode, run on this node: %s && crm_resource --wait && %s && kill -s USR1 %s",
+		refresh, e.agent.status(), e.pid)
 }

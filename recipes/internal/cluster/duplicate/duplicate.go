@@ -22,7 +22,7 @@ type Check struct {
 	Agent *Agent // nil if haproxy.service runs the managed haproxy
 
 	// Next has the addresses of a configuration that the managed haproxy may not have loaded yet. The check
-	// then leaves out the ports that it is about to close. Nil means that it stays as it is.
+	// then leaves out the sockets that it is about to close. Nil means that it stays as it is.
 	Next []netip.AddrPort
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/files"
 	"github.com/hrun-dev/hrun/internal/dev/testenv"
 	"github.com/hrun-dev/hrun/recipes/internal/cluster/duplicate"
 	"github.com/hrun-dev/hrun/tasks"
@@ -101,6 +102,16 @@ func TestHintStopsOnlyTheDuplicates(t *testing.T) {
 	}
 }
 
+func TestHintSparesAnInheritedHAProxy(t *testing.T) {
+	check := duplicate.Check{Agent: agent()}
+	printed := onNode(t, "dash", "(export OCF_RESOURCE_TYPE=haproxy; stale :80); start :80 /run/other.cfg /run/haproxy.pid\necho $pid\nset +e\n"+check.Probe())
+	byHand, probed, _ := strings.Cut(printed, "\n")
+	_, err := check.Plan(probed)
+	if stoppedBy(err) != byHand {
+		t.Errorf("the hint stops %q, want %q", stoppedBy(err), byHand)
+	}
+}
+
 // stoppedBy returns the process IDs that the hint of an error would stop.
 func stoppedBy(err error) string {
 	var hinter tasks.Hinter
@@ -113,11 +124,14 @@ func stoppedBy(err error) string {
 }
 
 func TestHAProxyThatTheAgentDoesNotKnow(t *testing.T) {
-	const (
-		active  = "ip address add 192.0.2.100/32 dev lo; "
-		stopped = "echo 'exit 7' >/run/agent; chmod +x /run/agent; "
-		running = "echo 'exit 0' >/run/agent; chmod +x /run/agent; "
-	)
+	text, err := files.Text("ocf/haproxy")
+	if err != nil {
+		t.Fatal(err)
+	}
+	heading, _, _ := strings.Cut(text, "\n\n")
+	install := func(text string) sh.Script { return sh.Cmd("echo", text) + " >/run/agent; chmod +x /run/agent; " }
+	stopped, running, foreign := install(heading+"\nexit 7"), install(heading+"\nexit 0"), install("exit 7")
+	const active = "ip address add 192.0.2.100/32 dev lo; "
 	for started, fails := range map[sh.Script]bool{
 		active + stopped + "stale :80":                                 true,
 		active + stopped + "start :80 /run/other.cfg /run/haproxy.pid": true,
@@ -125,6 +139,7 @@ func TestHAProxyThatTheAgentDoesNotKnow(t *testing.T) {
 		active + stopped + ":":                                         false,
 		active + stopped + "managed :80":                               false, // the agent is not asked
 		active + running + "stale :80":                                 false, // it has inherited that one
+		active + foreign + "stale :80":                                 false,
 		stopped + "stale :80":                                          false,
 	} {
 		for _, shell := range shells() {
@@ -178,6 +193,8 @@ LISTEN 0 4096 0.0.0.0:80 0.0.0.0:* users:(("haproxy",pid=20,fd=5))
 		fails   bool
 	}{
 		"it leaves the shared port":   {sockets, at("0.0.0.0:81"), false},
+		"it leaves the wildcard":      {sockets, at("127.0.0.2:80"), false},
+		"it may keep IPv4":            {sockets, at("[::]:80"), true},
 		"it stays there":              {sockets, at("0.0.0.0:80"), true},
 		"it stays, with a host name":  {sockets, netip.AddrPortFrom(netip.Addr{}, 80), true},
 		"it would share another port": {apart, at("0.0.0.0:80"), true},

@@ -1,6 +1,7 @@
 package duplicate
 
 import (
+	"net/netip"
 	"slices"
 	"strconv"
 )
@@ -10,6 +11,7 @@ type instance struct {
 	pid        string
 	inUnit     bool // it belongs to haproxy.service
 	byAgent    bool // it has the resource agent's arguments
+	inherited  bool // it has the environment of some agent for haproxy
 	inPIDFile  bool
 	usesConfig bool // its arguments name the managed configuration
 	sockets    []socket
@@ -18,8 +20,11 @@ type instance struct {
 // rank is highest for the managed instance, and 0 for one that cannot be it. The PID file counts least, since a
 // start by hand can overwrite it.
 func (c Check) rank(i *instance) (rank int) {
-	if c.Agent != nil && i.byAgent || c.Agent == nil && i.inUnit {
-		rank += 2
+	switch {
+	case c.Agent == nil && i.inUnit, c.Agent != nil && i.byAgent:
+		rank = 4
+	case c.Agent != nil && i.inherited:
+		rank = 2
 	}
 	if i.inPIDFile {
 		rank++
@@ -51,14 +56,17 @@ func (c Check) socketsOf(managed *instance) (sockets []socket) {
 	if c.Next == nil {
 		return managed.sockets
 	}
-	ports := map[string]bool{}
+	// A host name has no address here, and "::" may include IPv4. On those ports, the present sockets count.
+	unclear := map[string]bool{}
 	for _, next := range c.Next {
-		ports[strconv.Itoa(int(next.Port()))] = true
-		if next.IsValid() { // a host name has no address
+		if next.IsValid() {
 			sockets = append(sockets, socketAt(next.String()))
 		}
+		if !next.IsValid() || next.Addr() == netip.IPv6Unspecified() {
+			unclear[strconv.Itoa(int(next.Port()))] = true
+		}
 	}
-	kept := slices.DeleteFunc(slices.Clone(managed.sockets), func(s socket) bool { return !ports[s.port] })
+	kept := slices.DeleteFunc(slices.Clone(managed.sockets), func(s socket) bool { return !unclear[s.port] })
 	return append(sockets, kept...)
 }
 

@@ -18,7 +18,7 @@ type node struct {
 // parse reads these lines, which come in this order:
 //
 //	unmanaged
-//	master PID [pidfile] [unit] [config] [agent]
+//	master PID [pidfile] [unit] [config] [agent] [ocf]
 //	worker PID PARENT
 //	LISTEN RECV-Q SEND-Q LOCAL PEER [users:(("NAME",pid=PID,fd=FD),...)]
 func parse(printed string) (node, error) {
@@ -32,7 +32,10 @@ func parse(printed string) (node, error) {
 		case line == "unmanaged\n":
 			n.unmanaged = true
 		case len(f) >= 2 && f[0] == "master":
-			i := &instance{pid: f[1], inUnit: has("unit"), byAgent: has("agent"), inPIDFile: has("pidfile"), usesConfig: has("config")}
+			i := &instance{
+				pid: f[1], inUnit: has("unit"), byAgent: has("agent"), inherited: has("ocf"),
+				inPIDFile: has("pidfile"), usesConfig: has("config"),
+			}
 			n.instances = append(n.instances, i)
 			byPID[i.pid] = i
 		case len(f) == 3 && f[0] == "worker":

@@ -2,49 +2,50 @@ package duplicate
 
 import "github.com/hrun-dev/hrun/tasks/sh"
 
-// findInstances sets $second_masters and $second_workers. An instance is a master with its workers, or a process
+// findInstances sets $proxies_masters and $proxies_workers. An instance is a master with its workers, or a process
 // that has neither.
 const findInstances sh.Script = `set +f
-second_masters= second_workers= second_state=
-for second_dir in /proc/[0-9]*; do
-	{ read -r second_name <"$second_dir/comm"; } 2>/dev/null || continue
-	case $second_name in haproxy*) ;; *) continue ;; esac
-	{ read -r second_stat <"$second_dir/stat"; } 2>/dev/null || continue
-	set -- ${second_stat##*") "} # the state and the parent; see proc_pid_stat(5)
-	{ read -r second_parent <"/proc/$2/comm"; } 2>/dev/null || second_parent=
-	if [ "$second_parent" = "$second_name" ]; then
-		second_workers="${second_workers}worker ${second_dir#/proc/} $2
+proxies_masters= proxies_workers= proxies_state=
+for proxies_dir in /proc/[0-9]*; do
+	{ read -r proxies_name <"$proxies_dir/comm"; } 2>/dev/null || continue
+	case $proxies_name in haproxy*) ;; *) continue ;; esac
+	{ read -r proxies_stat <"$proxies_dir/stat"; } 2>/dev/null || continue
+	set -- ${proxies_stat##*") "} # the state and the parent; see proc_pid_stat(5)
+	{ read -r proxies_parent <"/proc/$2/comm"; } 2>/dev/null || proxies_parent=
+	if [ "$proxies_parent" = "$proxies_name" ]; then
+		proxies_workers="${proxies_workers}worker ${proxies_dir#/proc/} $2
 "
 	elif [ "$1" != Z ]; then
-		second_masters="$second_masters ${second_dir#/proc/}"
+		proxies_masters="$proxies_masters ${proxies_dir#/proc/}"
 	fi
 done
-second_by_agent() {
-	second_args=
-	{ read -r second_args <"/proc/$1/cmdline"; } 2>/dev/null # read drops the NUL bytes between arguments
-	case $second_args in *-W-D-p/run/haproxy.pid-f/etc/haproxy/haproxy.cfg) ;; *) return 1 ;; esac
+proxies_by_agent() {
+	proxies_args=
+	{ read -r proxies_args <"/proc/$1/cmdline"; } 2>/dev/null # read drops the NUL bytes between arguments
+	case $proxies_args in *-W-D-p/run/haproxy.pid-f/etc/haproxy/haproxy.cfg) ;; *) return 1 ;; esac
 }
-set -- $second_masters
+set -- $proxies_masters
 `
 
 // describeInstances has the masters as its arguments.
-const describeInstances sh.Script = `if [ $# -lt 2 ] && [ -z "$second_state" ]; then
+const describeInstances sh.Script = `if [ $# -lt 2 ] && [ -z "$proxies_state" ]; then
 	:
 elif ! command -v ss >/dev/null; then
 	echo no ss
 else
-	[ -z "$second_state" ] || echo "$second_state"
-	{ read -r second_recorded </run/haproxy.pid; } 2>/dev/null || second_recorded=
-	for second_id; do
-		printf 'master %s' "$second_id"
-		[ "$second_id" != "$second_recorded" ] || printf ' pidfile'
-		! grep -qs '/haproxy[.]service$' "/proc/$second_id/cgroup" || printf ' unit'
-		if [ "/proc/$second_id/ns/pid" -ef /proc/self/ns/pid ]; then # the paths of a container are its own
-			! tr '\0' '\n' 2>/dev/null <"/proc/$second_id/cmdline" | grep -qxF /etc/haproxy/haproxy.cfg || printf ' config'
-			! second_by_agent "$second_id" || printf ' agent'
+	[ -z "$proxies_state" ] || echo "$proxies_state"
+	{ read -r proxies_recorded </run/haproxy.pid; } 2>/dev/null || proxies_recorded=
+	for proxies_id; do
+		printf 'master %s' "$proxies_id"
+		[ "$proxies_id" != "$proxies_recorded" ] || printf ' pidfile'
+		! grep -qs '/haproxy[.]service$' "/proc/$proxies_id/cgroup" || printf ' unit'
+		if [ "/proc/$proxies_id/ns/pid" -ef /proc/self/ns/pid ]; then # the paths of a container are its own
+			! tr '\0' '\n' 2>/dev/null <"/proc/$proxies_id/cmdline" | grep -qxF /etc/haproxy/haproxy.cfg || printf ' config'
+			! proxies_by_agent "$proxies_id" || printf ' agent'
+			! tr '\0' '\n' 2>/dev/null <"/proc/$proxies_id/environ" | grep -qx OCF_RESOURCE_TYPE=haproxy || printf ' ocf'
 		fi
 		echo
 	done
-	printf %s "$second_workers"
+	printf %s "$proxies_workers"
 	ss -Hltnp
 fi`

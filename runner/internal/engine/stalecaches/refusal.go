@@ -56,11 +56,12 @@ type Refusal struct {
 	seen     Observation
 	suspects map[identity]bool // the steps that may have used the old content, perhaps in another form
 	showing  map[identity]bool // those in which it can be seen
+	known    map[key]bool      // all steps of their stages
 }
 
 // NewRefusal returns one without steps, for a run that fails.
 func NewRefusal(file cachedfile.Change, seen Observation) Refusal {
-	return Refusal{file, seen, map[identity]bool{}, map[identity]bool{}}
+	return Refusal{file, seen, map[identity]bool{}, map[identity]bool{}, map[key]bool{}}
 }
 
 // Add takes a step that may have used the old content.
@@ -68,6 +69,13 @@ func (r Refusal) Add(s stepid.Step) {
 	r.suspects[identityOf(s)] = true
 	if r.file.OldIn(s.Texts) {
 		r.showing[identityOf(s)] = true
+	}
+}
+
+// AddStage takes all steps of a stage that may have used the old content.
+func (r Refusal) AddStage(steps []stepid.Step) {
+	for _, s := range steps {
+		r.known[keyOf(s)] = true
 	}
 }
 
@@ -99,10 +107,10 @@ func (r Refusal) judgeByContent(later Run) verdict {
 		withOld, withNew := r.contents(reached, shownAnywhere)
 		maps.Copy(old, withOld)
 		if len(shownHere) == 0 {
-			maps.Copy(renewed, common(shownAnywhere, withNew))
+			maps.Copy(renewed, r.renewedAmong(shownAnywhere, withNew, listed[host]))
 			continue
 		}
-		found := renewedAmong(shownHere, withNew, listed[host])
+		found := r.renewedAmong(shownHere, withNew, listed[host])
 		maps.Copy(renewed, found)
 		onRefusedHost = onRefusedHost || len(found) > 0
 	}
@@ -150,15 +158,17 @@ func (r Refusal) contents(steps []stepid.Step, shown map[key]bool) (withOld, wit
 }
 
 // renewedAmong returns the shown steps of a host that now have the new content. A title may change with the
-// content, so a step that is no longer listed counts if its line has another with the new content.
-func renewedAmong(shown, withNew map[key]bool, listed []stepid.Step) map[key]bool {
+// content, so a step that is no longer listed counts if its line has gained another with the new content.
+func (r Refusal) renewedAmong(shown, withNew map[key]bool, listed []stepid.Step) map[key]bool {
 	gone := maps.Clone(shown)
 	for _, s := range listed {
 		delete(gone, keyOf(s))
 	}
 	linesWithNew := map[string]bool{}
 	for k := range withNew {
-		linesWithNew[k.line] = true
+		if !r.known[k] {
+			linesWithNew[k.line] = true
+		}
 	}
 	renewed := common(shown, withNew)
 	for k := range gone {

@@ -44,6 +44,7 @@ func observed(stages string, paths ...string) stalecaches.Observation {
 // outcome refuses some steps, and says what a later run leads to.
 func outcome(file cachedfile.Change, refused []stepid.Step, first stalecaches.Observation, later []stepid.Step, second stalecaches.Observation) string {
 	refusal := stalecaches.NewRefusal(file, first)
+	refusal.AddStage(refused)
 	for _, s := range refused {
 		refusal.Add(s)
 	}
@@ -91,6 +92,9 @@ func TestRetryWithOtherSteps(t *testing.T) {
 		"the same on another host":        {withConstant, steps{step("web2", "page", "1.5.0"), step("web2", "oldest supported", "1.4.0")}, "passes"},
 		"a constant on another host":      {steps{showing[0], step("db", "schema", "1.4.0")}, steps{step("web", "page", "1.5.0"), step("db", "schema", "1.4.0")}, "forgets"},
 		"new on one of two refused hosts": {steps{showing[0], step("db", "page", "1.4.0")}, steps{showing[0], step("db", "page", "1.5.0")}, "fails"},
+		"one of two steps is gone":        {append(steps{fresh}, withConstant...), steps{showing[0], fresh}, "fails"},
+		"only the step that was new":      {steps{showing[0], fresh}, steps{fresh}, "passes"},
+		"a new title on another host":     {withConstant, steps{step("web2", "page 1.5.0", "1.5.0"), step("web2", "oldest supported", "1.4.0")}, "passes"},
 		"hosts with their own steps":      {steps{showing[0], step("db", "schema", "1.4.0")}, steps{showing[0], fresh}, "fails"},
 
 		"encoded, and the same":        {encoded, encoded, "fails"},
