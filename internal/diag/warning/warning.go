@@ -48,6 +48,7 @@ const (
 	GitOverHTTP          Name = "git-over-http"
 	HAProxyDuplicateName Name = "haproxy-duplicate-name"
 	HAProxyFragments     Name = "haproxy-fragments"
+	HAProxySharedPort    Name = "haproxy-shared-port"
 	HostRecord           Name = "host-record"
 	IgnoredGoRole        Name = "ignored-go-role"
 	IgnoredInventory     Name = "ignored-inventory"
@@ -116,8 +117,8 @@ func Names() []Name {
 	return []Name{
 		AfterVariable, AnsibleDifference, AnsibleVersion, BastionKey, BeyondPlan, BrokenInclude, CAExpiry, ClusterOverride, CorosyncChange, DatabaseEncoding, DecimalMode,
 		DefaultMode, DefaultStatsPassword, DerivedDefault, DroppedScript, DuplicateKey, ExperimentalProvider, FactCache, FenceRace, FencingOff, FilePermissions,
-		FirewalldClients, FirewalldConflict, ForeignLink, FormerLogin, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, HostRecord, IgnoredGoRole, IgnoredInventory,
-		IgnoredPlugin, IgnoredSetting, InventoryProgram, IrreversibleChange,
+		FirewalldClients, FirewalldConflict, ForeignLink, FormerLogin, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, HAProxySharedPort, HostRecord,
+		IgnoredGoRole, IgnoredInventory, IgnoredPlugin, IgnoredSetting, InventoryProgram, IrreversibleChange,
 		Leftover, LeftoverHandler, LeftoverKept, LinkDown, LocalFile, LockHeld, MaintenanceMode, MissingHandler, MissingValue, MixedVersions, MoveRolledBack, NameResolution, NoCrashTest,
 		NoMatch, NoStandby, OtherSystem, OutsideLimit, OverwrittenFile, PackageLists, PackagesInstalling, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
 		RepositoryEnabled, RuntimeChange, SecretPlaceholder, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,

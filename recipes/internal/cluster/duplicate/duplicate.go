@@ -17,7 +17,8 @@ import (
 // Task is the name of the check in a run's output.
 const Task = "duplicate haproxy instances"
 
-// Check fails if there is such a haproxy. It does not stop it, since that one may be serving on purpose.
+// Check fails if such a haproxy has the managed configuration file, or is left over from the managed service. It
+// warns of any other, which may share the port on purpose. It never stops one.
 type Check struct {
 	Agent *Agent // nil if haproxy.service runs the managed haproxy
 
@@ -45,7 +46,8 @@ func (c Check) Question() tasks.Question {
 // Effects are none, because the task only reads.
 func (Check) Effects(string) tasks.Effects { return tasks.Effects{} }
 
-// Plan returns an error that names each duplicate, and the command that stops them. It warns if it cannot tell.
+// Plan returns an error that names each duplicate, and the command that stops them. It only warns of an independent
+// haproxy, and if it cannot tell.
 func (c Check) Plan(got string) (tasks.Change, error) {
 	if got == "no ss\n" {
 		return unknown("install ss, from the package iproute2 or iproute"), nil
@@ -54,12 +56,15 @@ func (c Check) Plan(got string) (tasks.Change, error) {
 	if err != nil {
 		return tasks.Change{}, err
 	}
-	found, unmanaged := c.duplicatesAmong(n.listening()), c.Agent.unmanagedOn(n)
+	copies, independent := c.duplicatesAmong(n.listening())
+	unmanaged := c.Agent.unmanagedOn(n)
 	switch {
 	case unmanaged != nil:
 		return tasks.Change{}, unmanaged
-	case len(found) > 0:
-		return tasks.Change{}, found
+	case len(copies) > 0:
+		return tasks.Change{}, copies
+	case len(independent) > 0:
+		return tasks.Change{Warning: independent.warning()}, nil
 	case n.sharesHiddenSocket():
 		return unknown("ss does not show who listens, which needs root and CAP_SYS_PTRACE"), nil
 	}
@@ -73,7 +78,7 @@ func unknown(why string) tasks.Change {
 // Sample simulates a host with at most one haproxy.
 func (Check) Sample() (before, after string) { return "", "" }
 
-// duplicates is the error of a check.
+// duplicates is the error of a check, or the subject of its warning.
 type duplicates []duplicate
 
 type duplicate struct {
@@ -83,11 +88,19 @@ type duplicate struct {
 }
 
 func (all duplicates) Error() string {
+	return all.describe() + ". Reloads reach only the managed one, so some clients may get an old configuration"
+}
+
+func (all duplicates) warning() string {
+	return warning.HAProxySharedPort.Label(all.describe() + ". Some clients reach a haproxy that hrun does not configure or reload")
+}
+
+func (all duplicates) describe() string {
 	var found []string
 	for _, d := range all {
 		found = append(found, fmt.Sprintf("process %s listens on %s beside the managed haproxy, process %s", d.pid, d.socket, d.managed))
 	}
-	return strings.Join(found, "; ") + ". Reloads reach only the managed one, so some clients may get an old configuration"
+	return strings.Join(found, "; ")
 }
 
 // Hint implements [tasks.Hinter].

@@ -3,6 +3,7 @@ package duplicate_test
 import (
 	"errors"
 	"net/netip"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -57,33 +58,80 @@ func onNode(t *testing.T, shell string, script sh.Script) string {
 
 func shells() []string { return []string{"dash", "bash"} }
 
+// outcomeOf returns "fails: " and the error, "warns: " and the warning, or "".
+func outcomeOf(change tasks.Change, err error) string {
+	switch {
+	case err != nil:
+		return "fails: " + err.Error()
+	case change.Warning != "":
+		return "warns: " + change.Warning
+	}
+	return ""
+}
+
 func TestWithHAProxy(t *testing.T) {
+	fails := func(socket string) string { return `^fails: process \d+ listens on ` + regexp.QuoteMeta(socket) }
+	warns := func(socket string) string {
+		return `^warns: process \d+ listens on ` + regexp.QuoteMeta(socket) + `.*\[haproxy-shared-port\]$`
+	}
+	const passes = "^$"
 	for started, want := range map[sh.Script]string{
-		":":           "",
-		"managed :80": "",
+		":":           passes,
+		"managed :80": passes,
 
-		"stale :80; managed :80":                     "listens on 0.0.0.0:80",
-		"managed :80; other :80":                     "listens on 0.0.0.0:80",
-		"managed :80,:443; stale :81,:443":           "listens on 0.0.0.0:443",
-		"managed 127.0.0.2:80; other 127.0.0.2:80":   "listens on 127.0.0.2:80",
-		"stale 127.0.0.2:80; managed :80":            "listens on 127.0.0.2:80",
-		"stale :80; managed 127.0.0.2:80":            "listens on 0.0.0.0:80",
-		"other :80; managed ':::80 v4v6'":            "listens on 0.0.0.0:80",
-		"stale '[::1]:80'; managed '[::]:80 v6only'": "listens on [::1]:80",
+		"stale :80; managed :80":                     fails("0.0.0.0:80"),
+		"managed :80,:443; stale :81,:443":           fails("0.0.0.0:443"),
+		"stale 127.0.0.2:80; managed :80":            fails("127.0.0.2:80"),
+		"stale :80; managed 127.0.0.2:80":            fails("0.0.0.0:80"),
+		"stale '[::1]:80'; managed '[::]:80 v6only'": fails("[::1]:80"),
+		"other :80; stale :80; managed :80":          fails("0.0.0.0:80"),
 
-		"managed :80; other :8080":                 "",
-		"managed :80; other 127.0.0.2:80":          "",
-		"managed 127.0.0.2:80; stale 127.0.0.3:80": "",
-		"managed :80; stale '[::]:80 v6only'":      "",
-		"managed :80; other :81; other :81":        "",
-		"managed :80; contained 127.0.0.2:80":      "",
-		"managed :80; contained :80":               "listens on 0.0.0.0:80",
+		"(export OCF_RESOURCE_TYPE=haproxy; other :80); managed :80": fails("0.0.0.0:80"),
+
+		"managed :80; other :80":                   warns("0.0.0.0:80"),
+		"managed 127.0.0.2:80; other 127.0.0.2:80": warns("127.0.0.2:80"),
+		"other :80; managed ':::80 v4v6'":          warns("0.0.0.0:80"),
+		"managed :80; contained :80":               warns("0.0.0.0:80"),
+
+		"managed :80; other :8080":                 passes,
+		"managed :80; other 127.0.0.2:80":          passes,
+		"managed 127.0.0.2:80; stale 127.0.0.3:80": passes,
+		"managed :80; stale '[::]:80 v6only'":      passes,
+		"managed :80; other :81; other :81":        passes,
+		"managed :80; contained 127.0.0.2:80":      passes,
 	} {
 		for _, shell := range shells() {
 			check := duplicate.Check{Agent: agent()}
-			_, err := check.Plan(onNode(t, shell, started+"\nset +e\n"+check.Probe()))
-			if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
-				t.Errorf("%s, in %s: the error is %v, want %q", started, shell, err, want)
+			got := outcomeOf(check.Plan(onNode(t, shell, started+"\nset +e\n"+check.Probe())))
+			if !regexp.MustCompile(want).MatchString(got) {
+				t.Errorf("%s, in %s: got %q, want %q", started, shell, got, want)
+			}
+		}
+	}
+}
+
+func TestOtherPathsOfTheConfiguration(t *testing.T) {
+	const prepare = `managed :80; mkdir /run/jail /run/own; cp /etc/haproxy/haproxy.cfg /run/own
+second() { haproxy -q -D "$@"; }
+`
+	for started, want := range map[sh.Script]string{
+		"second -f /etc//haproxy/./haproxy.cfg":                         "fails",
+		"second -f /etc/haproxy":                                        "fails",
+		"second -C /etc/haproxy -f haproxy.cfg":                         "fails",
+		"ln -s /etc/haproxy/haproxy.cfg /run/link; second -f /run/link": "fails",
+		"cd /etc/haproxy; env -u PWD haproxy -q -D -f haproxy.cfg":      "fails",
+
+		"cd /etc/haproxy; sed -i '1a chroot /run/jail' haproxy.cfg; second -f haproxy.cfg": "fails",
+
+		"cd /run/own; second -f haproxy.cfg":             "warns",
+		"cd /etc/haproxy; second -f /run/own":            "warns",
+		"second -C /etc/haproxy -f /run/own/haproxy.cfg": "warns",
+	} {
+		for _, shell := range shells() {
+			check := duplicate.Check{Agent: agent()}
+			got := outcomeOf(check.Plan(onNode(t, shell, prepare+started+"\nset +e\n"+check.Probe())))
+			if !strings.HasPrefix(got, want+": process") {
+				t.Errorf("%s, in %s: got %q, want that it %s", started, shell, got, want)
 			}
 		}
 	}
@@ -167,8 +215,8 @@ func TestWhichIsManaged(t *testing.T) {
 		"the PID file was overwritten": {nil, "master 10 unit\nmaster 20 pidfile\n", "20"},
 		"the unit has a leftover":      {nil, "master 10 unit\nmaster 20 pidfile unit\n", "10"},
 		"the unit beside the agent":    {agent(), "master 10 pidfile unit\nmaster 20 agent\n", "10"},
-		"an inherited one":             {agent(), "master 10\nmaster 20 pidfile\n", "10"},
-		"a container has such a unit":  {nil, "master 9 unit\nmaster 10 unit\nmaster 20\n", "20"},
+		"an inherited one":             {agent(), "master 10 config\nmaster 20 pidfile\n", "10"},
+		"a container has such a unit":  {nil, "master 9 unit\nmaster 10 unit\nmaster 20 config\n", "20"},
 		"neither is managed":           {nil, "master 10\nmaster 20\n", ""},
 	} {
 		_, err := duplicate.Check{Agent: c.agent}.Plan(c.masters + sockets)
@@ -190,7 +238,7 @@ LISTEN 0 4096 0.0.0.0:80 0.0.0.0:* users:(("haproxy",pid=20,fd=5))
 	for name, c := range map[string]struct {
 		sockets string
 		next    netip.AddrPort
-		fails   bool
+		shares  bool
 	}{
 		"it leaves the shared port":   {sockets, at("0.0.0.0:81"), false},
 		"it leaves the wildcard":      {sockets, at("127.0.0.2:80"), false},
@@ -200,9 +248,9 @@ LISTEN 0 4096 0.0.0.0:80 0.0.0.0:* users:(("haproxy",pid=20,fd=5))
 		"it would share another port": {apart, at("0.0.0.0:80"), true},
 		"it would only take IPv6":     {apart, at("[::1]:80"), false},
 	} {
-		_, err := duplicate.Check{Next: []netip.AddrPort{c.next}}.Plan(masters + c.sockets)
-		if (err != nil) != c.fails {
-			t.Errorf("%s: the error is %v", name, err)
+		got := outcomeOf(duplicate.Check{Next: []netip.AddrPort{c.next}}.Plan(masters + c.sockets))
+		if strings.Contains(got, "beside the managed haproxy") != c.shares {
+			t.Errorf("%s: got %q", name, got)
 		}
 	}
 }

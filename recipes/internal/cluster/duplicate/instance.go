@@ -13,7 +13,7 @@ type instance struct {
 	byAgent    bool // it has the resource agent's arguments
 	inherited  bool // it has the environment of some agent for haproxy
 	inPIDFile  bool
-	usesConfig bool // its arguments name the managed configuration
+	usesConfig bool // its arguments name the managed configuration, by any path
 	sockets    []socket
 }
 
@@ -32,23 +32,34 @@ func (c Check) rank(i *instance) (rank int) {
 	return rank
 }
 
+// isIndependent reports whether the instance has nothing in common with the managed service but its ports.
+func (i instance) isIndependent() bool {
+	return !i.usesConfig && !i.inPIDFile && !i.inUnit && !i.inherited
+}
+
 // duplicatesAmong returns the instances that compete with the managed one.
-func (c Check) duplicatesAmong(listening []*instance) (found duplicates) {
+func (c Check) duplicatesAmong(listening []*instance) (copies, independent duplicates) {
 	if len(listening) < 2 {
-		return nil
+		return nil, nil
 	}
 	managed := slices.MaxFunc(listening, func(a, b *instance) int { return c.rank(a) - c.rank(b) })
 	if c.rank(managed) == 0 {
-		return nil
+		return nil, nil
 	}
 	own := c.socketsOf(managed)
 	for _, other := range listening {
 		i := slices.IndexFunc(other.sockets, func(s socket) bool { return other.competes(s, own) })
-		if other != managed && i >= 0 {
-			found = append(found, duplicate{pid: other.pid, managed: managed.pid, socket: other.sockets[i]})
+		if other == managed || i < 0 {
+			continue
+		}
+		found := duplicate{pid: other.pid, managed: managed.pid, socket: other.sockets[i]}
+		if other.isIndependent() {
+			independent = append(independent, found)
+		} else {
+			copies = append(copies, found)
 		}
 	}
-	return found
+	return copies, independent
 }
 
 // socketsOf returns those that the managed instance has once it has loaded its configuration.

@@ -28,7 +28,26 @@ set -- $proxies_masters
 `
 
 // describeInstances has the masters as its arguments.
-const describeInstances sh.Script = `if [ $# -lt 2 ] && [ -z "$proxies_state" ]; then
+//
+// proxies_name_config takes a process ID, and reads its arguments. -f may name a directory of configuration files,
+// and -C the one in which relative paths start.
+const describeInstances sh.Script = `proxies_name_config() {
+	proxies_base=$(tr '\0' '\n' 2>/dev/null <"/proc/$1/environ" | sed -n 's/^PWD=//p') # a chroot changes the directory
+	proxies_option= proxies_base=${proxies_base:-/proc/$1/cwd}
+	while IFS= read -r proxies_arg; do
+		case $proxies_arg in /*) proxies_path=$proxies_arg ;; *) proxies_path=$proxies_base/$proxies_arg ;; esac
+		if [ "$proxies_option" = -C ]; then
+			proxies_base=$proxies_path
+		elif [ "$proxies_path" = /etc/haproxy/haproxy.cfg ] || [ "$proxies_path" -ef /etc/haproxy/haproxy.cfg ]; then
+			return 0
+		elif [ "$proxies_option" = -f ] && [ "$proxies_path" -ef /etc/haproxy ]; then
+			return 0
+		fi
+		proxies_option=$proxies_arg
+	done
+	return 1
+}
+if [ $# -lt 2 ] && [ -z "$proxies_state" ]; then
 	:
 elif ! command -v ss >/dev/null; then
 	echo no ss
@@ -40,7 +59,7 @@ else
 		[ "$proxies_id" != "$proxies_recorded" ] || printf ' pidfile'
 		! grep -qs '/haproxy[.]service$' "/proc/$proxies_id/cgroup" || printf ' unit'
 		if [ "/proc/$proxies_id/ns/pid" -ef /proc/self/ns/pid ]; then # the paths of a container are its own
-			! tr '\0' '\n' 2>/dev/null <"/proc/$proxies_id/cmdline" | grep -qxF /etc/haproxy/haproxy.cfg || printf ' config'
+			! tr '\0' '\n' 2>/dev/null <"/proc/$proxies_id/cmdline" | proxies_name_config "$proxies_id" || printf ' config'
 			! proxies_by_agent "$proxies_id" || printf ' agent'
 			! tr '\0' '\n' 2>/dev/null <"/proc/$proxies_id/environ" | grep -qx OCF_RESOURCE_TYPE=haproxy || printf ' ocf'
 		fi
