@@ -4,10 +4,13 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
 	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 func TestGoRoleWithOldContentFromOutsideItsBuild(t *testing.T) {
@@ -49,6 +52,31 @@ func TestGoRoleWithOldContentFromOutsideItsBuild(t *testing.T) {
 			l.expect(l.read("a/app"), embedded)
 			warnings := fmt.Sprint(l.warnings())
 			if strings.Contains(warnings, "has the old content of") != c.warns {
+				t.Errorf("the warnings are %s", warnings)
+			}
+		})
+	}
+}
+
+func TestGoRoleWithAnEmbeddedTree(t *testing.T) {
+	const page = "<h1>Welcome to the shop of last year</h1>"
+	embedded := recipes.Must(file.Entries(fstest.MapFS{"index.html": {Data: []byte(page)}}))
+	for script, warns := range map[sh.Script]bool{
+		"for page in d*/*.html; do echo new >$page; done": true,
+		"echo new >other": false,
+	} {
+		t.Run(string(script), func(t *testing.T) {
+			l := newLab(t, "a")
+			l.write("dist/index.html", page)
+			l.goRole("roles/app", func(h *recipes.Host, _ *appState) error {
+				h.Do(command.Run{Name: "bundle", Script: script, Directory: l.dir})
+				h.Do(file.Tree{Path: l.dir + "/a/site", Entries: embedded})
+				return nil
+			})
+			l.apply(l.play("\nroles: [app]"))
+			l.expect(l.read("a/site/index.html"), page)
+			warnings := fmt.Sprint(l.warnings())
+			if strings.Contains(warnings, "has the old content of") != warns {
 				t.Errorf("the warnings are %s", warnings)
 			}
 		})

@@ -44,6 +44,7 @@ func (r *builtRole) noteWriter(w *walker, t *project.Task, s *goStep, view *vars
 	next := writer{goStep: s, dir: paths.Abs(w.tree.Dir), names: namesOf(t, s.Step, view)}
 	next.files = next.namedFiles()
 	w.run.cached.Add(next.files)
+	r.watchCopies(w, next)
 	r.writers = append(r.writers, next)
 }
 

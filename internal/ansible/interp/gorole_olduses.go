@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/cachedfile"
 	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
@@ -13,12 +14,28 @@ import (
 // A Go role can keep a file in ways that neither a build nor its source shows, as with go:embed or a library's cache.
 //
 // Invariant: after one of the role's scripts has changed this machine, a step gets a warning if it has the whole old
-// content of a file that a local step names. It does not fail, since that may be a backup.
+// content of a file that a local step names, or of one in that step's directories. It does not fail, since that may
+// be a backup.
+
+// watchCopies precedes a step that may write on this machine.
+func (r *builtRole) watchCopies(w *walker, next writer) {
+	if next.Kind == program.Task && !localuse.IsWritingScript(next.Task) {
+		return
+	}
+	var texts []string
+	for _, b := range r.all() {
+		for s := range program.Walk(b.steps...) {
+			if s.Kind == program.Task && !localuse.TestsItsFiles(s.Task) {
+				texts = append(texts, stepid.Of(s.Task).Texts...)
+			}
+		}
+	}
+	w.run.cached.AddCopies(append(cachedfile.NamedDirs(next.dir, next.names...), next.dir), texts)
+}
 
 // warnOfOldContent precedes a step that the other checks have let pass.
 func (b *builtSteps) warnOfOldContent(w *walker, s *goStep) {
-	testsItsOwnFiles := localuse.CopiesLocalFiles(s.Task)
-	if b.role.scripts == 0 || s.section == inRescue || testsItsOwnFiles {
+	if b.role.scripts == 0 || s.section == inRescue || localuse.TestsItsFiles(s.Task) {
 		return
 	}
 	line := b.sourceLine(s.Step)

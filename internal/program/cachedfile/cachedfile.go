@@ -44,8 +44,9 @@ const (
 
 // Watch follows the files of caches during a run. The zero value is ready. It is safe for concurrent use.
 type Watch struct {
-	mu    sync.Mutex
-	files map[string]*watched
+	mu     sync.Mutex
+	files  map[string]*watched
+	copies copies // only for [Watch.SourceOf]
 }
 
 type watched struct {
@@ -98,6 +99,9 @@ func (w *Watch) add(name string) {
 
 func (w *Watch) refresh(stages int) {
 	for name, f := range w.files {
+		f.refresh(name, stages)
+	}
+	for name, f := range w.copies.files {
 		f.refresh(name, stages)
 	}
 }

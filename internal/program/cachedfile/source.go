@@ -25,11 +25,15 @@ type Use struct {
 func (w *Watch) HasChanges() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return slices.ContainsFunc(slices.Collect(maps.Values(w.files)), (*watched).changed)
+	return anyFile(w.files, (*watched).changed) || anyFile(w.copies.files, (*watched).changed)
+}
+
+func anyFile(files map[string]*watched, test func(*watched) bool) bool {
+	return slices.ContainsFunc(slices.Collect(maps.Values(files)), test)
 }
 
 // SourceOf returns a changed file, if a step has all of its first version or the digest, and nothing of the new
-// one. It ignores a file whose old content may have come from a copy, or from one of some other texts.
+// one. It ignores a file whose old content may have come from another named file, or from one of some other texts.
 func (w *Watch) SourceOf(u Use, others func() []string) (Change, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -42,13 +46,26 @@ func (w *Watch) SourceOf(u Use, others func() []string) (Change, bool) {
 	slices.Sort(names)
 	for _, name := range names {
 		f := w.files[name]
-		isCopy := func(other *watched) bool { return other.latest.sum == f.first.sum }
-		if !slices.ContainsFunc(slices.Collect(maps.Values(w.files)), isCopy) && !f.isQuotedIn(others()) {
+		if !w.stillHas(f.first) && !f.isQuotedIn(others()) {
+			return f.change(name), true
+		}
+	}
+	copied := w.copies.outdating(u)
+	for _, name := range slices.Sorted(maps.Keys(copied)) {
+		f := w.copies.files[name]
+		if !w.stillHas(f.first) && !Quotes(others(), copied[name]) {
 			return f.change(name), true
 		}
 	}
 	return Change{}, false
 }
+
+func (w *Watch) stillHas(v version) bool {
+	return anyFile(w.files, func(f *watched) bool { return f.latest.sum == v.sum })
+}
+
+// isRare reports whether a text is unlikely to match by chance.
+func isRare(text string) bool { return len(text) >= minUnique || isDistinctive(text) }
 
 // isWholeIn ignores a short text without a digit, unless the step writes just that. It also ignores a version
 // number within a path, where it often names an earlier release.
@@ -56,8 +73,8 @@ func (v version) isWholeIn(u Use) bool {
 	if v.text == "" {
 		return false
 	}
-	isRare := isDistinctive(v.text) || len(v.text) >= minUnique
-	if strings.TrimSpace(u.Body) == v.text || isRare && v.isAmong(u.Texts) {
+	rare := isRare(v.text)
+	if strings.TrimSpace(u.Body) == v.text || rare && v.isAmong(u.Texts) {
 		return true
 	}
 	return slices.ContainsFunc(u.Texts, func(text string) bool {
@@ -65,6 +82,6 @@ func (v version) isWholeIn(u Use) bool {
 			return false
 		}
 		isPath := strings.HasPrefix(text, "/") && !strings.ContainsAny(text, " \n")
-		return strings.Contains(text, v.sum[:shortSum]) || isRare && !isPath && contains(text, v.text)
+		return strings.Contains(text, v.sum[:shortSum]) || rare && !isPath && contains(text, v.text)
 	})
 }

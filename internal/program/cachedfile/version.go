@@ -27,6 +27,7 @@ const (
 type version struct {
 	stamp   filestamp.Stamp
 	missing bool
+	size    int64  // in bytes
 	sum     string // empty unless it is a regular file that can be read
 	text    string // without the white space around it
 }
@@ -50,7 +51,7 @@ func read(path string) version {
 		_, err = io.CopyN(sum, f, info.Size()-kept)
 	}
 	if err == nil {
-		v.sum, v.text = fmt.Sprintf("%x", sum.Sum(nil)), strings.TrimSpace(head.String())
+		v.size, v.sum, v.text = info.Size(), fmt.Sprintf("%x", sum.Sum(nil)), strings.TrimSpace(head.String())
 	}
 	return v
 }

@@ -32,9 +32,12 @@ func MayWrite(t tasks.Task) bool {
 }
 
 // MakesFiles is like MayWrite, but false for any task that is not known to write files or to run a script.
-func MakesFiles(t tasks.Task) bool {
+func MakesFiles(t tasks.Task) bool { return IsWritingScript(t) || WritesWholeFiles(t) }
+
+// IsWritingScript is like MayWrite, but false for any task that is not known to run a script.
+func IsWritingScript(t tasks.Task) bool {
 	_, _, isScript := scriptOf(t)
-	return isScript && MayWrite(t) || WritesWholeFiles(t)
+	return isScript && MayWrite(t)
 }
 
 // scriptOf returns the script of a command, and the directory that it starts in. That is empty if it is not known.
@@ -117,6 +120,13 @@ func WritesWholeFiles(t tasks.Task) bool {
 func CopiesLocalFiles(t tasks.Task) bool {
 	_, isTree := t.(file.Tree)
 	return isTree || TestsOrigin(t)
+}
+
+// TestsItsFiles reports whether a task is an upload or a tree that knows the local paths of all its content.
+func TestsItsFiles(t tasks.Task) bool {
+	tree, isTree := t.(file.Tree)
+	hasNoPath := func(e file.Entry) bool { return e.Body != "" && localfile.TreeOf(e) == nil }
+	return TestsOrigin(t) || isTree && !slices.ContainsFunc(tree.Entries, hasNoPath)
 }
 
 // TestsOrigin reports whether a task is an upload that fails if its local file has changed.

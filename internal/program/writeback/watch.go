@@ -4,19 +4,15 @@ import (
 	"io/fs"
 	"maps"
 	"os"
-	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/localos/filestamp"
+	"github.com/hrun-dev/hrun/internal/localos/nearby"
 	"github.com/hrun-dev/hrun/internal/localos/paths"
 )
 
-const (
-	maxEntries = 20000    // that one search looks at
-	maxContent = 32 << 20 // bytes that it keeps in memory
-)
+const maxContent = 32 << 20 // bytes that one search keeps in memory
 
 // Watch follows the local files that a run has changed, by their real paths. It shows a write-back that no
 // task declares.
@@ -41,41 +37,13 @@ func (v version) isUnread() bool { return v.info != nil && v.body == "" && v.inf
 // Find adds the files that have changed since a time, at some paths or below them. The search is
 // limited, and starts with the nearest files.
 func (w Watch) Find(roots []string, since time.Time) {
-	var queue []string
-	for _, root := range roots {
-		if root != "" {
-			queue = append(queue, paths.Real(root))
-		}
-	}
-	seen, room := map[string]bool{}, maxContent
-	for i := 0; i < len(queue); i++ {
-		path := queue[i]
-		info, err := os.Lstat(path)
-		switch {
-		case err != nil, seen[path], isIgnored(path):
-		case info.IsDir() && len(queue) < maxEntries:
-			queue = append(queue, entriesOf(path, maxEntries-len(queue))...)
-		case info.Mode().IsRegular() && filestamp.ChangedSince(path, since):
+	room := maxContent
+	for path := range nearby.Files(roots) {
+		if filestamp.ChangedSince(path, since) {
 			w[path] = versionOf(path, min(maxSize, room))
 			room -= len(w[path].body)
 		}
-		seen[path] = true
 	}
-}
-
-// isIgnored is true for the root, which is only the default directory of scripts, for the kernel's files,
-// and for directories that would use up the search.
-func isIgnored(path string) bool {
-	top, _, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
-	return slices.Contains([]string{"", "proc", "sys"}, top) || slices.Contains([]string{".git", "node_modules"}, filepath.Base(path))
-}
-
-func entriesOf(dir string, limit int) (all []string) {
-	entries, _ := os.ReadDir(dir) // the recipe cannot list it either
-	for _, e := range entries[:min(len(entries), limit)] {
-		all = append(all, filepath.Join(dir, e.Name()))
-	}
-	return all
 }
 
 // Fate is what has happened to a file between two looks.

@@ -32,6 +32,7 @@ func (b *builder) watchCaches(at int) {
 	}
 	all := outline.Caches()
 	b.watchNamedFiles(at)
+	b.watchCopies(at)
 	watch.Refresh(all, at)
 	if len(all) == 0 {
 		return
@@ -53,8 +54,7 @@ func (b *builder) watchNamedFiles(stage int) {
 	forOthers := worksForOthers(b.last, stage)
 	scanned := map[string]bool{}
 	for _, local := range outline.LocalTasks(stage) {
-		isScript := localuse.MakesFiles(local.Task) && !localuse.WritesWholeFiles(local.Task)
-		if !hasCache && !forOthers && !isScript {
+		if !hasCache && !forOthers && !localuse.IsWritingScript(local.Task) {
 			continue
 		}
 		content := stepid.Of(local.Task)

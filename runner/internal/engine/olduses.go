@@ -16,7 +16,8 @@ import (
 )
 
 // A program can keep a file in ways that no build shows: in a parameter, with go:embed, or in a cache that it has
-// filled earlier. So the steps that have run are also compared with the files that the local tasks name.
+// filled earlier. So the steps that have run are also compared with the files that the local tasks name, and
+// with those in the directories of local scripts.
 //
 // Invariant: the run warns if a step has the whole old content of such a file. It does not fail, since that may
 // be a backup.
@@ -34,6 +35,27 @@ type oldUse struct {
 
 func newOldUses() oldUses { return oldUses{reported: map[string]bool{}} }
 
+// watchCopies precedes a stage. It looks below the directories that its local scripts name.
+func (b *builder) watchCopies(stage int) {
+	outline := program.OutlineOf(b.last.Context())
+	var dirs, texts []string
+	for _, local := range outline.LocalTasks(stage) {
+		if localuse.IsWritingScript(local.Task) {
+			dirs = append(dirs, cachedfile.NamedDirs(".", stepid.Of(local.Task).Texts...)...)
+		}
+	}
+	if len(dirs) == 0 {
+		return
+	}
+	for _, s := range outline.Between(stage, len(b.last.Stages)) {
+		task, _ := s.FileUse.Task.(tasks.Task)
+		if !localuse.TestsItsFiles(task) {
+			texts = append(texts, s.Texts...)
+		}
+	}
+	b.caches.watch.AddCopies(dirs, texts)
+}
+
 // findOldUses follows a stage, and [comparison.checkCaches].
 func (c *comparison) findOldUses() {
 	o, watch := &c.oldUses, &c.caches.watch
@@ -46,7 +68,7 @@ func (c *comparison) findOldUses() {
 		line := cmp.Or(s.YAMLLine, s.Line)
 		task, _ := s.FileUse.Task.(tasks.Task)
 		isKnown := slices.ContainsFunc(o.found, func(u oldUse) bool { return u.line == line })
-		if isKnown || localuse.CopiesLocalFiles(task) { // those test their own files
+		if isKnown || localuse.TestsItsFiles(task) {
 			return
 		}
 		file, found := watch.SourceOf(cachedfile.Use{Texts: s.Texts, Body: writeback.Of(task).Body(), Stages: stages}, outputs)

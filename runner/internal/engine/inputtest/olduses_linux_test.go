@@ -3,11 +3,14 @@ package inputtest_test
 import (
 	"crypto/sha256"
 	"fmt"
+	"os"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/engine/inputtest/library"
+	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -73,6 +76,89 @@ func TestOldContentWarnsWhereverItComesFrom(t *testing.T) {
 			shop := newSite(t, rewrite, stages)
 			cached = library.Cached(shop.dir + "/app")
 			shop.expectOldUses(1)
+		})
+	}
+}
+
+// buildsUnnamed rewrites a file that no script names, as a bundler does.
+const buildsUnnamed = "for page in */*.html; do echo '<h1>The shop of this year</h1>' >$page; done"
+
+const oldPage = "<h1>Welcome to the shop of last year</h1>\n"
+
+func (s *site) writePage() {
+	s.t.Helper()
+	err := os.Mkdir(s.dir+"/dist", 0o700)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	s.write("dist/index.html", oldPage)
+}
+
+func TestCopyOfAnyFileWarns(t *testing.T) {
+	binary := strings.Repeat("\x7fELF\xff old\n", 200_000)
+	embedded := recipes.Must(file.Entries(fstest.MapFS{"index.html": {Data: []byte(oldPage)}}))
+	const tree, out = "/site", "/out"
+	for name, c := range map[string]struct {
+		script sh.Script
+		task   func(dir string) tasks.Task
+	}{
+		"a large file": {"sed -i s/old/new/ app", func(dir string) tasks.Task {
+			return file.Upload{Path: dir + out, Source: file.Source{Text: binary}}
+		}},
+		"an unnamed file": {buildsUnnamed, func(dir string) tasks.Task {
+			return file.Content{Path: dir + out, Body: oldPage}
+		}},
+		"an embedded tree": {buildsUnnamed, func(dir string) tasks.Task {
+			return file.Tree{Path: dir + tree, Entries: embedded}
+		}},
+		"an embedded tree of a named file": {"echo new >dist/index.html", func(dir string) tasks.Task {
+			return file.Tree{Path: dir + tree, Entries: embedded}
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			target := t.TempDir()
+			shop := newSite(t, c.script, func(s *site, p *recipes.Play) error {
+				s.addBuild(p)
+				return on(p, "web", func(h *recipes.Host) { h.Do(c.task(target)) })
+			})
+			shop.write("app", binary)
+			shop.writePage()
+			shop.expectOldUses(1)
+		})
+	}
+}
+
+func TestCopyDoesNotWarnUnlessItIsOutOfDate(t *testing.T) {
+	for name, stages := range map[string]func(*site, *recipes.Play) error{
+		"it is read after the stage": func(s *site, p *recipes.Play) error {
+			s.addBuild(p)
+			return s.send(p, s.textOf("dist/index.html"))
+		},
+		"a tree is read after the stage": func(s *site, p *recipes.Play) error {
+			s.addBuild(p)
+			entries := recipes.Must(file.Entries(os.DirFS(s.dir + "/dist")))
+			return on(p, "web", func(h *recipes.Host) { h.Do(file.Tree{Path: s.dir + "/site", Entries: entries}) })
+		},
+		"it is sent before the stage": func(s *site, p *recipes.Play) error {
+			p.AddError(s.send(p, oldPage))
+			s.addBuild(p)
+			return nil
+		},
+		"it is restored": func(s *site, p *recipes.Play) error {
+			s.addBuild(p)
+			p.AddError(s.send(p, oldPage))
+			onControlNode(p, func(h *recipes.Host) { h.Do(file.Content{Path: s.dir + "/dist/index.html", Body: oldPage}) })
+			return nil
+		},
+		"only the size is the same": func(s *site, p *recipes.Play) error {
+			s.addBuild(p)
+			return s.send(p, strings.ToUpper(oldPage))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			shop := newSite(t, buildsUnnamed, stages)
+			shop.writePage()
+			shop.expectOldUses(0)
 		})
 	}
 }
