@@ -57,7 +57,6 @@ func (c *comparison) noteStaleCache(path string, steps []stepid.Step) {
 		refusal = stalecaches.NewRefusal(file, c.observation())
 		c.retries.refused[file.Path()] = refusal
 	}
-	refusal.AddStage(c.stepsRun())
 	for _, s := range steps {
 		if !s.Rescues {
 			refusal.Add(s)
@@ -77,6 +76,9 @@ func (b *builder) refuseRetry(err error) error {
 		b.run.events.Warn(warning.LocalFile.Labelf("the recipe may still have the old content of %s, for which an earlier run has failed", path))
 	}
 	for _, r := range b.retries.refused {
+		for stage := range b.last.Stages {
+			r.AddStage(stepsRunIn(b.last, stage))
+		}
 		memory.Add(r)
 	}
 	if len(repeated) == 0 {

@@ -128,6 +128,30 @@ func TestRetryFailsWhateverFormTheContentHas(t *testing.T) {
 	}
 }
 
+func TestRefusalOutlastsARunWithoutTheCachedStep(t *testing.T) {
+	var once sync.Once
+	var kept []byte
+	sendsCached := true
+	shop := newSite(t, rewrite, func(s *site, p *recipes.Play) error {
+		send := func(name, body string) { // all steps have this line
+			p.AddError(on(p, "web", func(h *recipes.Host) { h.Do(file.Content{Path: s.dir + "/" + name, Body: body}) }))
+		}
+		s.addBuild(p)
+		once.Do(func() { kept = recipes.Must(os.ReadFile(os.Getenv("APP"))) })
+		send("other", s.textOf("app"))
+		if sendsCached {
+			send("out", string(kept))
+		}
+		return nil
+	})
+	t.Setenv("APP", shop.dir+"/app") // so the source shows the path
+	shop.expectFailure(t.Context(), "is out of date")
+	sendsCached = false
+	shop.expectSuccess(t.Context(), "old")
+	sendsCached = true
+	shop.expectFailure(t.Context(), refusedBefore)
+}
+
 func TestRefusalOutlastsARestoredFile(t *testing.T) {
 	var cached func() string
 	shop := newSite(t, rewrite, func(s *site, p *recipes.Play) error {

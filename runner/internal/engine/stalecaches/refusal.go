@@ -56,7 +56,7 @@ type Refusal struct {
 	seen     Observation
 	suspects map[identity]bool // the steps that may have used the old content, perhaps in another form
 	showing  map[identity]bool // those in which it can be seen
-	known    map[key]bool      // all steps of their stages
+	known    map[key]bool      // all steps of the run
 }
 
 // NewRefusal returns one without steps, for a run that fails.
@@ -72,7 +72,7 @@ func (r Refusal) Add(s stepid.Step) {
 	}
 }
 
-// AddStage takes all steps of a stage that may have used the old content.
+// AddStage takes all steps of a stage. Call it for each stage of the run.
 func (r Refusal) AddStage(steps []stepid.Step) {
 	for _, s := range steps {
 		r.known[keyOf(s)] = true
@@ -158,7 +158,7 @@ func (r Refusal) contents(steps []stepid.Step, shown map[key]bool) (withOld, wit
 }
 
 // renewedAmong returns the shown steps of a host that now have the new content. A title may change with the
-// content, so a step that is no longer listed counts if its line has gained another with the new content.
+// content. So if a step is gone, and its line now has an unknown step with the new content, they count as one.
 func (r Refusal) renewedAmong(shown, withNew map[key]bool, listed []stepid.Step) map[key]bool {
 	gone := maps.Clone(shown)
 	for _, s := range listed {
