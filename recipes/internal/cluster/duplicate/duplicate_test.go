@@ -119,13 +119,15 @@ second() { haproxy -q -D "$@"; }
 		"second -f /etc/haproxy":                                        "fails",
 		"second -C /etc/haproxy -f haproxy.cfg":                         "fails",
 		"ln -s /etc/haproxy/haproxy.cfg /run/link; second -f /run/link": "fails",
-		"cd /etc/haproxy; env -u PWD haproxy -q -D -f haproxy.cfg":      "fails",
+		"second -f haproxy.cfg -C /etc/haproxy":                         "fails",
+		"env -C /etc/haproxy haproxy -q -D -f haproxy.cfg":              "fails",
 
-		"cd /etc/haproxy; sed -i '1a chroot /run/jail' haproxy.cfg; second -f haproxy.cfg": "fails",
+		"cd /etc/haproxy; sed -i '1a chroot /run/jail' haproxy.cfg; env -u PWD haproxy -q -D -f haproxy.cfg": "fails",
 
-		"cd /run/own; second -f haproxy.cfg":             "warns",
-		"cd /etc/haproxy; second -f /run/own":            "warns",
-		"second -C /etc/haproxy -f /run/own/haproxy.cfg": "warns",
+		"cd /run/own; second -f haproxy.cfg":                 "warns",
+		"cd /etc/haproxy; second -f haproxy.cfg -C /run/own": "warns",
+		"cd /etc/haproxy; second -f /run/own":                "warns",
+		"second -C /etc/haproxy -f /run/own/haproxy.cfg":     "warns",
 	} {
 		for _, shell := range shells() {
 			check := duplicate.Check{Agent: agent()}

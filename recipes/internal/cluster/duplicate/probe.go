@@ -29,20 +29,15 @@ set -- $proxies_masters
 
 // describeInstances has the masters as its arguments.
 //
-// proxies_name_config takes a process ID, and reads its arguments. -f may name a directory of configuration files,
-// and -C the one in which relative paths start.
+// proxies_name_config takes a process ID, and reads its arguments. -f may also name a directory of configuration
+// files. A chroot hides the directory that haproxy was started in, so the plain name counts if it leads nowhere.
 const describeInstances sh.Script = `proxies_name_config() {
-	proxies_base=$(tr '\0' '\n' 2>/dev/null <"/proc/$1/environ" | sed -n 's/^PWD=//p') # a chroot changes the directory
-	proxies_option= proxies_base=${proxies_base:-/proc/$1/cwd}
+	proxies_option=
 	while IFS= read -r proxies_arg; do
-		case $proxies_arg in /*) proxies_path=$proxies_arg ;; *) proxies_path=$proxies_base/$proxies_arg ;; esac
-		if [ "$proxies_option" = -C ]; then
-			proxies_base=$proxies_path
-		elif [ "$proxies_path" = /etc/haproxy/haproxy.cfg ] || [ "$proxies_path" -ef /etc/haproxy/haproxy.cfg ]; then
-			return 0
-		elif [ "$proxies_option" = -f ] && [ "$proxies_path" -ef /etc/haproxy ]; then
-			return 0
-		fi
+		case $proxies_arg in /*) proxies_path=$proxies_arg ;; *) proxies_path=/proc/$1/cwd/$proxies_arg ;; esac
+		case ${proxies_arg#./} in haproxy.cfg | /etc/haproxy/haproxy.cfg) [ -e "$proxies_path" ] || return 0 ;; esac
+		[ ! "$proxies_path" -ef /etc/haproxy/haproxy.cfg ] || return 0
+		[ "$proxies_option" != -f ] || [ ! "$proxies_path" -ef /etc/haproxy ] || return 0
 		proxies_option=$proxies_arg
 	done
 	return 1
