@@ -19,23 +19,26 @@ import (
 
 // watchCopies precedes a step that may write on this machine.
 func (r *builtRole) watchCopies(w *walker, next writer) {
-	if next.Kind == program.Task && !localuse.IsWritingScript(next.Task) {
-		return
+	dirs := []string{next.dir}
+	if next.Kind == program.Task {
+		if !localuse.IsWritingScript(next.Task) {
+			return
+		}
+		dirs = append(dirs, localuse.DirectoryOf(next.Task))
 	}
 	var texts []string
 	for _, b := range r.all() {
 		for s := range program.Walk(b.steps...) {
-			if s.Kind == program.Task && !localuse.TestsItsFiles(s.Task) {
-				texts = append(texts, stepid.Of(s.Task).Texts...)
-			}
+			kept, _ := localuse.Kept(s.Task, stepid.Of(s.Task).Texts)
+			texts = append(texts, kept...)
 		}
 	}
-	w.run.cached.AddCopies(append(cachedfile.NamedDirs(next.dir, next.names...), next.dir), texts)
+	w.run.cached.AddCopies(append(dirs, cachedfile.NamedDirs(next.dir, next.names...)...), texts)
 }
 
 // warnOfOldContent precedes a step that the other checks have let pass.
 func (b *builtSteps) warnOfOldContent(w *walker, s *goStep) {
-	if b.role.scripts == 0 || s.section == inRescue || localuse.TestsItsFiles(s.Task) {
+	if b.role.scripts == 0 || s.section == inRescue || localuse.TestsOrigin(s.Task) {
 		return
 	}
 	line := b.sourceLine(s.Step)
@@ -44,7 +47,8 @@ func (b *builtSteps) warnOfOldContent(w *walker, s *goStep) {
 		return
 	}
 	b.role.refreshNamedFiles(w)
-	use := cachedfile.Use{Texts: b.textsOf(b.stepList, s.Step), Body: writeback.Of(s.Task).Body()}
+	kept, wholeFiles := localuse.Kept(s.Task, b.textsOf(b.stepList, s.Step))
+	use := cachedfile.Use{Texts: kept, Body: writeback.Of(s.Task).Body(), Exact: wholeFiles}
 	file, found := w.run.cached.SourceOf(use, func() []string { return b.role.outputs(w) })
 	if found && !b.role.hasNamed(s.Step, file.Path()) { // a local step that names the file may be restoring it
 		w.notice(warning.LocalFile.Labelf("%s has the old content of %s; "+
@@ -60,6 +64,7 @@ func (r *builtRole) refreshNamedFiles(w *walker) {
 	for _, step := range r.writers[r.refreshed.writers:] {
 		w.run.cached.Add(step.namedFiles())
 	}
+	w.run.cached.AddSources(r.own.work.ReadPaths())
 	w.run.cached.Refresh(nil, 0)
 	r.refreshed.changes = r.changes
 	r.refreshed.writers = max(len(r.writers)-1, 0) // the last may not have run yet

@@ -44,9 +44,12 @@ const (
 
 // Watch follows the files of caches during a run. The zero value is ready. It is safe for concurrent use.
 type Watch struct {
-	mu     sync.Mutex
-	files  map[string]*watched
-	copies copies // only for [Watch.SourceOf]
+	mu    sync.Mutex
+	files map[string]*watched
+
+	// Only for [Watch.SourceOf]:
+	copies  copies
+	sources map[string]bool // further paths from which a step may have its content
 }
 
 type watched struct {
@@ -76,6 +79,8 @@ func (w *Watch) Add(paths []string) {
 	for _, name := range paths {
 		if fits(name, maxText) {
 			w.add(name)
+		} else {
+			w.addSource(name)
 		}
 	}
 }

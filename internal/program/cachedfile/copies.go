@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/localos/nearby"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 )
 
 // A file may be too large to keep, or no task may name it, as with the output of a bundler. If a step has an exact
@@ -17,6 +18,7 @@ type copies struct {
 	searched map[string]bool // directories
 	bySize   map[int64]*sameSize
 	files    map[string]*watched // their first versions have no text
+	digests  map[string]string   // by text, since each host and each script asks for the same ones
 }
 
 // sameSize has the files of one size. They are only read once a step has a text of that size.
@@ -28,32 +30,31 @@ type sameSize struct {
 // AddCopies precedes a step that may change the files below some directories. It watches those that are equal to
 // one of the texts of later steps. It searches each directory only once.
 func (w *Watch) AddCopies(dirs, texts []string) {
-	distinct := map[string]bool{}
-	for _, text := range texts {
-		if isRare(text) {
-			distinct[text] = true
-		}
-	}
-	if len(distinct) == 0 {
+	texts = slices.DeleteFunc(slices.Clone(texts), func(text string) bool { return !isRare(text) })
+	if len(texts) == 0 {
 		return
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.copies.search(dirs)
-	for text := range distinct {
+	for _, text := range texts {
 		w.copies.add(text)
 	}
 }
 
 func (c *copies) search(dirs []string) {
 	if c.searched == nil {
-		*c = copies{map[string]bool{}, map[int64]*sameSize{}, map[string]*watched{}}
+		*c = copies{map[string]bool{}, map[int64]*sameSize{}, map[string]*watched{}, map[string]string{}}
 	}
-	dirs = slices.DeleteFunc(slices.Clone(dirs), func(dir string) bool { return c.searched[dir] })
+	var roots []string
 	for _, dir := range dirs {
-		c.searched[dir] = true
+		root := paths.Real(dir)
+		if !c.searched[root] {
+			c.searched[root] = true
+			roots = append(roots, root)
+		}
 	}
-	for path, info := range nearby.Files(dirs) {
+	for path, info := range nearby.Files(roots) {
 		group := c.bySize[info.Size()]
 		if group == nil {
 			group = &sameSize{}
@@ -69,7 +70,7 @@ func (c *copies) add(text string) {
 		return
 	}
 	group.readAll()
-	for path, first := range group.bySum[digestOf(text)] {
+	for path, first := range group.bySum[c.digestOf(text)] {
 		if c.files[path] == nil {
 			c.files[path] = &watched{first: first, latest: first}
 		}
@@ -91,7 +92,8 @@ func (g *sameSize) readAll() {
 	g.unread = nil
 }
 
-// outdating returns the changed files whose first version a step has, and not their latest, with that text.
+// outdating returns the texts of a step that a changed file has held, by its path. It leaves out a file if the step
+// also has its latest version.
 func (c *copies) outdating(u Use) map[string]string {
 	changed := maps.Clone(c.files)
 	maps.DeleteFunc(changed, func(_ string, f *watched) bool { return !f.changed() || f.changedAt > u.Stages })
@@ -103,7 +105,7 @@ func (c *copies) outdating(u Use) map[string]string {
 	bySum := map[string]string{}
 	for _, text := range u.Texts {
 		if sizes[int64(len(text))] {
-			bySum[digestOf(text)] = text
+			bySum[c.digestOf(text)] = text
 		}
 	}
 	found := map[string]string{}
@@ -117,4 +119,11 @@ func (c *copies) outdating(u Use) map[string]string {
 	return found
 }
 
-func digestOf(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(text))) }
+func (c *copies) digestOf(text string) string {
+	digest, known := c.digests[text]
+	if !known {
+		digest = fmt.Sprintf("%x", sha256.Sum256([]byte(text)))
+		c.digests[text] = digest
+	}
+	return digest
+}

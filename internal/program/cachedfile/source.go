@@ -2,6 +2,7 @@ package cachedfile
 
 import (
 	"maps"
+	"os"
 	"slices"
 	"strings"
 )
@@ -19,6 +20,7 @@ type Use struct {
 	Texts  []string
 	Body   string // of the file that it writes, if any
 	Stages int    // only a change within that many counts
+	Exact  bool   // each text is a whole file, so a match within one means nothing
 }
 
 // HasChanges reports whether any file differs from its first version, as of the last Refresh.
@@ -33,13 +35,13 @@ func anyFile(files map[string]*watched, test func(*watched) bool) bool {
 }
 
 // SourceOf returns a changed file, if a step has all of its first version or the digest, and nothing of the new
-// one. It ignores a file whose old content may have come from another named file, or from one of some other texts.
+// one. It ignores a file whose old content may have come from another known file, or from one of some other texts.
 func (w *Watch) SourceOf(u Use, others func() []string) (Change, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	var names []string
 	for name, f := range w.files {
-		if f.changed() && f.changedAt <= u.Stages && f.first.isWholeIn(u) && !f.hasNew(u.Texts) {
+		if f.changed() && f.changedAt <= u.Stages && f.isOnlyOldIn(u) {
 			names = append(names, name)
 		}
 	}
@@ -60,8 +62,37 @@ func (w *Watch) SourceOf(u Use, others func() []string) (Change, bool) {
 	return Change{}, false
 }
 
+// AddSources takes files that the recipe reads. [Watch.SourceOf] ignores old content that one of them still has.
+func (w *Watch) AddSources(paths []string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, name := range paths {
+		w.addSource(name)
+	}
+}
+
+func (w *Watch) addSource(name string) {
+	if w.sources == nil {
+		w.sources = map[string]bool{}
+	}
+	w.sources[name] = true
+}
+
 func (w *Watch) stillHas(v version) bool {
+	for name := range w.sources {
+		info, err := os.Stat(name)
+		if err == nil && info.Size() == v.size && read(name).sum == v.sum {
+			return true
+		}
+	}
 	return anyFile(w.files, func(f *watched) bool { return f.latest.sum == v.sum })
+}
+
+func (f *watched) isOnlyOldIn(u Use) bool {
+	if u.Exact {
+		return isRare(f.first.text) && f.first.isAmong(u.Texts) && !f.latest.isAmong(u.Texts)
+	}
+	return f.first.isWholeIn(u) && !f.hasNew(u.Texts)
 }
 
 // isRare reports whether a text is unlikely to match by chance.

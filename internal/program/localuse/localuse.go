@@ -40,6 +40,12 @@ func IsWritingScript(t tasks.Task) bool {
 	return isScript && MayWrite(t)
 }
 
+// DirectoryOf returns the one in which a script starts on this machine. It may be relative.
+func DirectoryOf(script tasks.Task) string {
+	dir, _, _ := scriptOf(script)
+	return cmp.Or(dir, ".")
+}
+
 // scriptOf returns the script of a command, and the directory that it starts in. That is empty if it is not known.
 func scriptOf(t tasks.Task) (dir, script string, ok bool) {
 	switch t := t.(type) {
@@ -122,11 +128,22 @@ func CopiesLocalFiles(t tasks.Task) bool {
 	return isTree || TestsOrigin(t)
 }
 
-// TestsItsFiles reports whether a task is an upload or a tree that knows the local paths of all its content.
-func TestsItsFiles(t tasks.Task) bool {
+// Kept takes the texts of a task, and returns those that may be from a local file which it does not test itself.
+// For a tree, those are whole files. The task may be nil.
+func Kept(t tasks.Task, texts []string) (kept []string, wholeFiles bool) {
+	if TestsOrigin(t) {
+		return nil, false
+	}
 	tree, isTree := t.(file.Tree)
-	hasNoPath := func(e file.Entry) bool { return e.Body != "" && localfile.TreeOf(e) == nil }
-	return TestsOrigin(t) || isTree && !slices.ContainsFunc(tree.Entries, hasNoPath)
+	if !isTree {
+		return texts, false
+	}
+	for _, e := range tree.Entries {
+		if e.Body != "" && localfile.TreeOf(e) == nil {
+			kept = append(kept, e.Body)
+		}
+	}
+	return kept, true
 }
 
 // TestsOrigin reports whether a task is an upload that fails if its local file has changed.

@@ -35,12 +35,13 @@ type oldUse struct {
 
 func newOldUses() oldUses { return oldUses{reported: map[string]bool{}} }
 
-// watchCopies precedes a stage. It looks below the directories that its local scripts name.
+// watchCopies precedes a stage. It looks below the directories that its local scripts start in or name.
 func (b *builder) watchCopies(stage int) {
 	outline := program.OutlineOf(b.last.Context())
 	var dirs, texts []string
 	for _, local := range outline.LocalTasks(stage) {
 		if localuse.IsWritingScript(local.Task) {
+			dirs = append(dirs, localuse.DirectoryOf(local.Task))
 			dirs = append(dirs, cachedfile.NamedDirs(".", stepid.Of(local.Task).Texts...)...)
 		}
 	}
@@ -49,9 +50,8 @@ func (b *builder) watchCopies(stage int) {
 	}
 	for _, s := range outline.Between(stage, len(b.last.Stages)) {
 		task, _ := s.FileUse.Task.(tasks.Task)
-		if !localuse.TestsItsFiles(task) {
-			texts = append(texts, s.Texts...)
-		}
+		kept, _ := localuse.Kept(task, s.Texts)
+		texts = append(texts, kept...)
 	}
 	b.caches.watch.AddCopies(dirs, texts)
 }
@@ -63,15 +63,18 @@ func (c *comparison) findOldUses() {
 	if !c.caches.written || !watch.HasChanges() {
 		return
 	}
+	watch.AddSources(program.OutlineOf(c.last.Context()).ReadPaths())
 	outputs := sync.OnceValue(c.outputs)
 	find := func(s stepid.Step, stages int) {
 		line := cmp.Or(s.YAMLLine, s.Line)
 		task, _ := s.FileUse.Task.(tasks.Task)
 		isKnown := slices.ContainsFunc(o.found, func(u oldUse) bool { return u.line == line })
-		if isKnown || localuse.TestsItsFiles(task) {
+		kept, wholeFiles := localuse.Kept(task, s.Texts)
+		if isKnown || len(kept) == 0 {
 			return
 		}
-		file, found := watch.SourceOf(cachedfile.Use{Texts: s.Texts, Body: writeback.Of(task).Body(), Stages: stages}, outputs)
+		use := cachedfile.Use{Texts: kept, Body: writeback.Of(task).Body(), Stages: stages, Exact: wholeFiles}
+		file, found := watch.SourceOf(use, outputs)
 		if found {
 			o.found = append(o.found, oldUse{line, file})
 		}

@@ -18,6 +18,7 @@ import (
 // retries is what a run compares with earlier ones, and leaves for later ones.
 type retries struct {
 	ran     stalecaches.Run                // only if an earlier run has failed
+	seen    []stepid.Step                  // since the first local write; a later build lacks those that After has added
 	refused map[string]stalecaches.Refusal // by path
 }
 
@@ -27,6 +28,9 @@ func newRetries() retries {
 
 // noteForRetry follows a stage.
 func (c *comparison) noteForRetry() {
+	if c.caches.written {
+		c.retries.seen = append(c.retries.seen, c.stepsRun()...)
+	}
 	if c.run.engine.StaleCaches.IsEmpty() {
 		return
 	}
@@ -76,9 +80,7 @@ func (b *builder) refuseRetry(err error) error {
 		b.run.events.Warn(warning.LocalFile.Labelf("the recipe may still have the old content of %s, for which an earlier run has failed", path))
 	}
 	for _, r := range b.retries.refused {
-		for stage := range b.last.Stages {
-			r.AddStage(stepsRunIn(b.last, stage))
-		}
+		r.AddKnown(slices.Concat(b.retries.seen, allListedSteps(b.last)))
 		memory.Add(r)
 	}
 	if len(repeated) == 0 {

@@ -108,11 +108,9 @@ func (b *builder) seemsToSend(buildReads bool) func(stepid.Step) bool {
 }
 
 // stepsRun returns the steps of the stage, with each function of After replaced by the work that it has added, if any.
-func (c *comparison) stepsRun() []stepid.Step { return stepsRunIn(c.last, c.at) }
-
-func stepsRunIn(play *recipes.Play, stage int) (all []stepid.Step) {
-	added := addedBy(calledIn(play, stage))
-	for _, s := range stepsOf(play, stage) {
+func (c *comparison) stepsRun() (all []stepid.Step) {
+	added := addedBy(calledIn(c.last, c.at))
+	for _, s := range stepsOf(c.last, c.at) {
 		steps := added[site{s.Host, s.Line}]
 		if s.Added == nil || len(steps) == 0 {
 			steps = []stepid.Step{s}

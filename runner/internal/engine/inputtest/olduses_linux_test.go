@@ -163,6 +163,49 @@ func TestCopyDoesNotWarnUnlessItIsOutOfDate(t *testing.T) {
 	}
 }
 
+func TestCopyInTheWorkingDirectoryWarns(t *testing.T) {
+	shop := newSite(t, "", func(s *site, p *recipes.Play) error {
+		onControlNode(p, func(h *recipes.Host) { h.Do(command.Exec{Args: []string{"sh", "bundle"}}) })
+		return s.send(p, oldPage)
+	})
+	shop.write("bundle", buildsUnnamed)
+	shop.writePage()
+	t.Chdir(shop.dir)
+	shop.expectOldUses(1)
+}
+
+func TestCopyWithAnotherSourceDoesNotWarn(t *testing.T) {
+	t.Run("a file that the recipe reads", func(t *testing.T) {
+		shop := newSite(t, buildsUnnamed, func(s *site, p *recipes.Play) error {
+			s.addBuild(p)
+			return s.send(p, string(recipes.Must(os.ReadFile(os.Getenv("PAGE")))))
+		})
+		shop.writePage()
+		shop.write("source", oldPage)
+		t.Setenv("PAGE", shop.dir+"/source")
+		shop.expectOldUses(0)
+	})
+	t.Run("a large backup", func(t *testing.T) {
+		shop := newSite(t, "cp app previous; sed -i s/old/new/ app", func(s *site, p *recipes.Play) error {
+			s.addBuild(p)
+			return s.send(p, s.textOf("previous"))
+		})
+		for _, name := range []string{"app", "previous"} {
+			shop.write(name, strings.Repeat("old\n", 300_000))
+		}
+		shop.expectOldUses(0)
+	})
+	t.Run("a word in an embedded tree", func(t *testing.T) {
+		entries := recipes.Must(file.Entries(fstest.MapFS{"lib.js": {Data: []byte("/*! some library 1.4.0 */")}}))
+		shop := newSite(t, "echo 1.5.0 >app", func(s *site, p *recipes.Play) error {
+			s.addBuild(p)
+			return on(p, "web", func(h *recipes.Host) { h.Do(file.Tree{Path: s.dir + "/site", Entries: entries}) })
+		})
+		shop.write("app", "1.4.0\n")
+		shop.expectOldUses(0)
+	})
+}
+
 func TestOldContentWithAnotherSourceDoesNotWarn(t *testing.T) {
 	previous := command.Read{Name: "previous", Script: "printf old"}
 	for name, c := range map[string]struct {

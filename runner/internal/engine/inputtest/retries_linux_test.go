@@ -129,27 +129,41 @@ func TestRetryFailsWhateverFormTheContentHas(t *testing.T) {
 }
 
 func TestRefusalOutlastsARunWithoutTheCachedStep(t *testing.T) {
-	var once sync.Once
-	var kept []byte
-	sendsCached := true
-	shop := newSite(t, rewrite, func(s *site, p *recipes.Play) error {
-		send := func(name, body string) { // all steps have this line
-			p.AddError(on(p, "web", func(h *recipes.Host) { h.Do(file.Content{Path: s.dir + "/" + name, Body: body}) }))
-		}
-		s.addBuild(p)
-		once.Do(func() { kept = recipes.Must(os.ReadFile(os.Getenv("APP"))) })
-		send("other", s.textOf("app"))
-		if sendsCached {
-			send("out", string(kept))
-		}
-		return nil
-	})
-	t.Setenv("APP", shop.dir+"/app") // so the source shows the path
-	shop.expectFailure(t.Context(), "is out of date")
-	sendsCached = false
-	shop.expectSuccess(t.Context(), "old")
-	sendsCached = true
-	shop.expectFailure(t.Context(), refusedBefore)
+	for name, inAfter := range map[string]bool{"beside a listed step": false, "beside one of After": true} {
+		t.Run(name, func(t *testing.T) {
+			var once sync.Once
+			var kept []byte
+			sendsCached := true
+			shop := newSite(t, rewrite, func(s *site, p *recipes.Play) error {
+				put := func(h *recipes.Host, name, body string) { h.Do(file.Content{Path: s.dir + "/" + name, Body: body}) } // one line for all steps
+				s.addBuild(p)
+				once.Do(func() { kept = recipes.Must(os.ReadFile(os.Getenv("APP"))) })
+				p.AddError(on(p, "web", func(h *recipes.Host) {
+					if !inAfter {
+						put(h, "other", s.textOf("app"))
+						return
+					}
+					h.After(ask(h), func(h *recipes.Host, _ recipes.Result) error {
+						put(h, "other", s.textOf("app"))
+						return nil
+					})
+				}))
+				if sendsCached {
+					p.AddError(on(p, "web", func(h *recipes.Host) { put(h, "out", string(kept)) }))
+				}
+				onControlNode(p, func(h *recipes.Host) { h.Do(command.Run{Name: "count", Script: "echo >>runs", Directory: s.dir}) })
+				runs := s.textOf("runs") // this causes a new build
+				return on(p, "web", func(h *recipes.Host) { h.Do(file.Content{Path: s.dir + "/count", Body: runs}) })
+			})
+			shop.write("runs", "")
+			t.Setenv("APP", shop.dir+"/app") // so the source shows the path
+			shop.expectFailure(t.Context(), "is out of date")
+			sendsCached = false
+			shop.expectSuccess(t.Context(), "old")
+			sendsCached = true
+			shop.expectFailure(t.Context(), refusedBefore)
+		})
+	}
 }
 
 func TestRefusalOutlastsARestoredFile(t *testing.T) {

@@ -72,8 +72,8 @@ func (r Refusal) Add(s stepid.Step) {
 	}
 }
 
-// AddStage takes all steps of a stage. Call it for each stage of the run.
-func (r Refusal) AddStage(steps []stepid.Step) {
+// AddKnown takes all steps of the run.
+func (r Refusal) AddKnown(steps []stepid.Step) {
 	for _, s := range steps {
 		r.known[keyOf(s)] = true
 	}

@@ -44,7 +44,7 @@ func observed(stages string, paths ...string) stalecaches.Observation {
 // outcome refuses some steps, and says what a later run leads to.
 func outcome(file cachedfile.Change, refused []stepid.Step, first stalecaches.Observation, later []stepid.Step, second stalecaches.Observation) string {
 	refusal := stalecaches.NewRefusal(file, first)
-	refusal.AddStage(refused)
+	refusal.AddKnown(refused)
 	for _, s := range refused {
 		refusal.Add(s)
 	}
