@@ -11,7 +11,7 @@ import (
 )
 
 // A file may be too large to keep, or no task may name it, as with the output of a bundler. If a step has an exact
-// copy of such a file, the size of that copy finds it.
+// copy of such a file, hrun finds the file by its size, and confirms it by its digest.
 
 // copies follows those files, by their real paths. The zero value is ready.
 type copies struct {
@@ -24,7 +24,7 @@ type copies struct {
 // sameSize has the files of one size. They are only read once a step has a text of that size.
 type sameSize struct {
 	unread []string
-	bySum  map[string]map[string]version
+	bySum  map[string]map[string]version // by digest, and then by path
 }
 
 // AddCopies precedes a step that may change the files below some directories. It watches those that are equal to
@@ -44,7 +44,10 @@ func (w *Watch) AddCopies(dirs, texts []string) {
 
 func (c *copies) search(dirs []string) {
 	if c.searched == nil {
-		*c = copies{map[string]bool{}, map[int64]*sameSize{}, map[string]*watched{}, map[string]string{}}
+		c.searched = map[string]bool{}
+		c.bySize = map[int64]*sameSize{}
+		c.files = map[string]*watched{}
+		c.digests = map[string]string{}
 	}
 	var roots []string
 	for _, dir := range dirs {

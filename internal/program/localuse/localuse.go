@@ -40,7 +40,7 @@ func IsWritingScript(t tasks.Task) bool {
 	return isScript && MayWrite(t)
 }
 
-// DirectoryOf returns the one in which a script starts on this machine. It may be relative.
+// DirectoryOf returns the directory in which a script starts on this machine. It may be relative.
 func DirectoryOf(script tasks.Task) string {
 	dir, _, _ := scriptOf(script)
 	return cmp.Or(dir, ".")
@@ -128,8 +128,9 @@ func CopiesLocalFiles(t tasks.Task) bool {
 	return isTree || TestsOrigin(t)
 }
 
-// Kept takes the texts of a task, and returns those that may be from a local file which it does not test itself.
-// For a tree, those are whole files. The task may be nil.
+// Kept returns those of a task's texts that the program may have kept from a local file. It leaves out content
+// whose path the task knows, since the task tests that file itself. For a tree, it returns the bodies of the
+// entries, and wholeFiles is true. The task may be nil.
 func Kept(t tasks.Task, texts []string) (kept []string, wholeFiles bool) {
 	if TestsOrigin(t) {
 		return nil, false
