@@ -7,6 +7,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -120,13 +121,21 @@ tasks:
 			// Writes to one directory form a series.
 			file.Content{Path: "/opt/app/bin/first", Body: "x"}, file.Content{Path: "/opt/app/bin/second", Body: "x"},
 			file.Secret{Path: "/srv/old/first", Body: sh.NewSecret("a secret")}, file.Content{Path: "/srv/old/second", Body: "x"},
+			// So many new entries form a batch.
+			file.Tree{Path: "/opt/tree", Entries: []file.Entry{
+				{Name: "bin/a"}, {Name: "bin/b"}, {Name: "bin/sub/c"}, {Name: "bin/link", Mode: fs.ModeSymlink, Target: "a"},
+				{Name: "plugin.so"}, {Name: "doc/d"},
+			}},
 		)
 		return nil
 	})
 	l.apply(recipe(func(p *recipes.Play) error { return p.On("all", role) }))
 	for want, patterns := range map[string]string{
 		"httpd_sys_content_t": "/srv/www/copy /srv/www/remote /srv/www/line /srv/www/sysctl /srv/www/content /srv/www/link",
-		"bin_t":               "/opt/app/bin/url /opt/app/bin/moved /opt/app/bin/first /opt/app/bin/second /opt/other/bin /opt/other/bin/sub",
+		"bin_t": "/opt/app/bin/url /opt/app/bin/moved /opt/app/bin/first /opt/app/bin/second /opt/other/bin /opt/other/bin/sub " +
+			"/opt/tree/bin /opt/tree/bin/a /opt/tree/bin/sub /opt/tree/bin/sub/c /opt/tree/bin/link",
+		"lib_t": "/opt/tree/plugin.so",
+		"usr_t": "/opt/tree/doc /opt/tree/doc/d",
 		"shadow_t": "/srv/old/copy /srv/old/copy.*~ /srv/old/line /srv/old/url /srv/old/sysctl /srv/old/secret /srv/old/content " +
 			"/srv/old/first /srv/old/second",
 		"etc_t": "/srv/www/typed",

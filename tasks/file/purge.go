@@ -26,7 +26,8 @@ func (t Tree) purge(others []other) (steps []tasks.Step) {
 }
 
 // remove enters the parent directory and verifies that it is inside the tree,
-// so that a concurrent rename cannot redirect it.
+// so that a concurrent rename cannot redirect it. The entry may be gone by then,
+// since an earlier write removes the staging directories of a crashed run.
 func (t Tree) remove(o other) sh.Script {
 	rm := sh.Cmd("rm", "-f", "./"+path.Base(o.name))
 	if o.directory {
@@ -36,7 +37,9 @@ func (t Tree) remove(o other) sh.Script {
 	if below != "." {
 		real += "/" + sh.Word(below)
 	}
+	entry := sh.Word(path.Join(t.Path, o.name))
 	return `(
+[ -e ` + entry + ` ] || [ -L ` + entry + ` ] || exit 0
 ` + atomicwrite.Unmounted(t.Path) + ` || exit
 ` + safelink.Enter(t.Path) + ` && r=$(pwd -P) && cd -P ` + sh.Word("./"+below) + ` && [ "$(pwd -P)" = ` + real + ` ] || {
 	` + sh.Cmd("echo", "another process is modifying "+t.Path) + ` >&2

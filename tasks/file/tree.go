@@ -55,7 +55,8 @@ func (t Tree) Validate() error {
 
 func (t Tree) String() string { return "tree " + t.Path }
 
-// Plan compares every entry as [Content], [Directory] and [Link] do.
+// Plan compares every entry as [Content], [Directory] and [Link] do. The script
+// of one step may also create the new entries of later steps.
 func (t Tree) Plan(got string) (c tasks.Change, err error) {
 	if err := t.Validate(); err != nil {
 		return c, err
@@ -81,10 +82,14 @@ func (t Tree) Plan(got string) (c tasks.Change, err error) {
 	if err != nil {
 		return tasks.Change{}, err
 	}
+	batched := t.batchScripts(was.missing(entries))
 	for _, e := range entries {
 		steps, err := t.plan(e, was.of(e))
 		if err != nil {
 			return tasks.Change{}, err
+		}
+		if do, ok := batched[e.Name]; ok {
+			steps.Steps[0].Do = do
 		}
 		if _, name := warning.Split(steps.Warning); name == warning.DefaultMode || c.Warning == "" {
 			c.Warning = warning.Join(c.Warning, steps.Warning)

@@ -2,6 +2,7 @@ package file
 
 import (
 	"strconv"
+	"strings"
 
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -16,13 +17,10 @@ func (t Tree) Probe() sh.Script {
 	if err != nil {
 		return sh.Cmd("echo", err.Error()) + " >&2; exit 1"
 	}
-	var list string
+	list := make([]string, len(entries))
 	for i, e := range entries {
 		mark := map[string]string{"file": digest(e.Body), "directory": "d", "link": "l"}[e.kind()]
-		if i > 0 {
-			list += "\n"
-		}
-		list += mark + " " + e.Name
+		list[i] = mark + " " + e.Name
 	}
 	names := sh.Script("")
 	if t.Purge {
@@ -36,7 +34,7 @@ cd -P "$p" || exit
 IFS='
 '
 set -f
-l=`+sh.Word(list)+`
+l=`+sh.Word(strings.Join(list, "\n"))+`
 for x in $l; do
 	n=./${x#* }
 	case $x in d\ *)

@@ -34,6 +34,14 @@ func (t treeState) of(e Entry) state {
 	return s
 }
 
+// missing returns the entries that are not on the host.
+func (t treeState) missing(entries []Entry) []Entry {
+	return slices.DeleteFunc(slices.Clone(entries), func(e Entry) bool {
+		_, exists := t.entries[e.Name]
+		return exists
+	})
+}
+
 // others returns the names that are not among entries.
 func (t treeState) others(entries []Entry) []other {
 	wanted := make(map[string]bool, len(entries))

@@ -90,6 +90,24 @@ func growth(t *trial, what string, before workload.State, rsyncFlag string, goal
 	}
 }
 
+// tree compares one task for all files with rsync, and with itself on ten times as many.
+func tree(t *trial) []table.Row {
+	asTree := func(count int, before workload.State) *contender {
+		c := t.hrunFiles(fmt.Sprint(table.Grouped(count), " ", before, " files"), 1, count, before)
+		c.command = append(c.command, "-e", "files.tree=true")
+		return c
+	}
+	n := t.size(1000, 2)
+	few, many, changed := asTree(n, workload.New), asTree(10*n, workload.New), asTree(n, workload.Changed)
+	rsync := t.rsyncFiles("--fsync", n, workload.New)
+	t.race(few, rsync, many, changed)
+	return []table.Row{
+		slower("a tree of "+few.name, few.wall(), rsync.wall(), 3),
+		slower("a tree of "+many.name, many.wall(), few.wall(), 12),
+		slower("a tree of "+changed.name, changed.wall(), few.wall(), 0),
+	}
+}
+
 func fleet(t *trial) []table.Row {
 	const files = 11
 	n := t.size(20, 2)

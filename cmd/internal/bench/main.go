@@ -58,6 +58,7 @@ func benchmarks() []benchmark {
 		{"processes", processes},
 		{"files/new", newFiles},
 		{"files/in-sync", filesInSync},
+		{"files/tree", tree},
 		{"fleet", fleet},
 		{"upload/0ms", upload(0)},
 		{"upload/50ms", upload(farAway)},

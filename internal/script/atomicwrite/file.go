@@ -265,6 +265,10 @@ const Uploaded sh.Script = `cat "$hrun_upload" >"./$n"`
 // Complete returns the [File.Check] for a SHA-256 digest. It detects a failed writer, which a
 // pipe would hide. The size in bytes only chooses the program.
 func Complete(digest string, size int64) sh.Script {
-	return `case $(` + checksum.Command("sha256", sh.Script(`"./$n"`), size) + `) in ` + sh.Script(digest) +
-		`*) ;; *) echo 'incomplete write' >&2; exit 1 ;; esac`
+	return hasDigest(checksum.Command("sha256", sh.Script(`"./$n"`), size), digest)
+}
+
+// hasDigest exits unless the output of a command starts with the digest.
+func hasDigest(command sh.Script, digest string) sh.Script {
+	return `case $(` + command + `) in ` + sh.Script(digest) + `*) ;; *) echo 'incomplete write' >&2; exit 1 ;; esac`
 }

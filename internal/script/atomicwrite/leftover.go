@@ -31,14 +31,14 @@ func Note(dir sh.Script) sh.Script {
 `
 }
 
-// Recover removes the staged files of shells that no longer exist. It prints nothing, and starts
-// no process unless there are some. A staged tree is left to [sweep], since it may be the only
-// copy of what it replaces.
+// Recover removes the staged files and [Entries] of shells that no longer exist. It prints nothing,
+// and starts no process unless there are some. A staged [Directory] is left to [sweep], since it may
+// be the only copy of what it replaces.
 const Recover sh.Script = `for _s in "$hrun_state"/staging.[0-9]*; do
   [ ! -f "$_s" ] || kill -0 "${_s##*.}" 2>/dev/null || (
     IFS= read -r d <"$_s"
     for t in "$d/.hrun.${_s##*.}."??????; do
-      (cd -P "$t" && [ -O . ] && [ "${PWD##*/}" = "${t##*/}" ] && { rm -f ./* ./.[!.]* ./..?*; rmdir "$PWD"; })
+      (cd -P "$t" && [ -O . ] && [ "${PWD##*/}" = "${t##*/}" ] && { rm -rf "./${t##*/}"; rm -f ./* ./.[!.]* ./..?*; rmdir "$PWD"; })
     done
     rm -f "$_s"
   ) </dev/null >/dev/null 2>&1

@@ -50,19 +50,42 @@ func (s *Session) Prepare(ctx context.Context, l *Link, progress func(line strin
 	if l.Login == nil || !l.Login.Become.Enabled { // see [Session.splitChain]
 		l.wire.Notify = l.Notify
 	}
-	script := asUser(l.User, l.Login, applyScript(l.Change))
 	if l.JobLimit > 0 {
 		l.job = wire.NewJob()
-		script = l.job.Start(script, l.JobLimit)
 	}
-	script = l.notifying(script)
-	if len(script) < uploadAbove {
-		l.wire.Script = script
+	script, staged := l.scripts()
+	l.wire.Script = script
+	if staged == "" {
 		return nil
 	}
 	var err error
-	l.wire.Staged, err = s.upload(ctx, l.Login, "the apply script", strings.NewReader(string(wire.Staged(script))))
+	l.wire.Staged, err = s.upload(ctx, l.Login, "the apply script", strings.NewReader(string(wire.Staged(staged))))
 	return err
+}
+
+// scripts returns the link's script, and the part of it that must be uploaded, if any.
+//
+// A shell parses a compound command whole, and each fork then takes longer, so that the time of a change
+// would grow with the square of its steps. An upload therefore has only the steps, one after the other,
+// unless a job or another user runs them, who cannot read it.
+func (l *Link) scripts() (script, staged sh.Script) {
+	script = l.around(applyScript(l.Change))
+	switch {
+	case len(script) < uploadAbove:
+		return script, ""
+	case l.User != "" || l.JobLimit > 0:
+		return wire.RunStaged, script
+	}
+	return l.around(wire.RunStaged), stepByStep(l.Change)
+}
+
+// around adds the link's user, job and pending handlers to an apply script.
+func (l *Link) around(apply sh.Script) sh.Script {
+	script := asUser(l.User, l.Login, apply)
+	if l.JobLimit > 0 {
+		script = l.job.Start(script, l.JobLimit)
+	}
+	return l.notifying(script)
 }
 
 // notifying adds the recording of the link's pending handlers to its script.
@@ -81,11 +104,29 @@ func (l *Link) notifying(script sh.Script) sh.Script {
 // applyScript is like [tasks.Change.Script], for a caller that gives the script a subshell. So a single
 // step needs none of its own, unless it could replace the trap that removes its upload.
 func applyScript(c tasks.Change) sh.Script {
-	working := slices.DeleteFunc(slices.Clone(c.Steps), func(s tasks.Step) bool { return s.Do == ":" })
-	if len(working) != 1 || c.Upload() != nil {
-		return c.Script()
+	working := workingSteps(c)
+	if len(working) == 1 && c.Upload() == nil {
+		return sh.Group(working[0].Do)
 	}
-	return sh.Group(working[0].Do)
+	return tasks.Change{Steps: working}.Script()
+}
+
+// stepByStep is like [applyScript], but each step is a command of its own.
+func stepByStep(c tasks.Change) sh.Script {
+	var commands []string
+	for _, s := range workingSteps(c) {
+		commands = append(commands, string(sh.Subshell(s.Do)))
+	}
+	return sh.Script(strings.Join(commands, " || exit\n"))
+}
+
+// workingSteps leaves out the steps that do nothing, unless all are such.
+func workingSteps(c tasks.Change) []tasks.Step {
+	working := slices.DeleteFunc(slices.Clone(c.Steps), func(s tasks.Step) bool { return s.Do == ":" })
+	if len(working) == 0 {
+		return c.Steps
+	}
+	return working
 }
 
 func (s *Session) upload(ctx context.Context, login *program.Login, what string, body io.Reader) (string, error) {

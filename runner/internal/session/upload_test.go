@@ -168,8 +168,24 @@ func TestPrepareChoosesHowAChangeIsApplied(t *testing.T) {
 		long := sh.Script(strings.Repeat("a", 1<<20-len(sh.Group(""))))
 		r.equal("shorter", prepared(r, Link{Change: steps(long[1:])}).wire.Staged, "")
 		r.equal("that long", prepared(r, Link{Change: steps(long)}).wire.Staged, "/sftp/1")
-		r.equal("it removes itself", r.fake.files[0] == string(wire.Staged(sh.Group(long))), true)
+		r.equal("it removes itself", r.fake.files[0] == string(wire.Staged(sh.Subshell(long))), true)
 	})
+	rule(t, "an uploaded script has one command for each step", func(r *trial) {
+		r.given(Batch{})
+		long := sh.Script(strings.Repeat("a", 1<<20))
+		l := prepared(r, Link{Change: steps(long, ":", "b"), Notify: restart()})
+		r.equal("the upload", r.fake.files[0] == string(wire.Staged("( "+long+"\n) || exit\n( b\n)")), true)
+		r.equal("the handlers", l.wire.Script, program.MarkPending(restart(), wire.RunStaged, l.wire.Unchanged()))
+	})
+	for name, l := range map[string]Link{"another user": {User: "bob"}, "a job": {JobLimit: time.Minute}} {
+		rule(t, "the upload has all of the script of "+name, func(r *trial) {
+			r.given(Batch{})
+			l.Change = steps(sh.Script(strings.Repeat("a", 1<<20)), "b")
+			l := prepared(r, l)
+			r.equal("the upload", r.fake.files[0] == string(wire.Staged(l.around(l.Change.Script()))), true)
+			r.equal("the script", l.wire.Script, wire.RunStaged)
+		})
+	}
 	rule(t, "a series writes only the files of the shell's user", func(r *trial) {
 		c := steps("a")
 		c.Write = &tasks.Write{Probe: task("file").Probe(), Steps: c.Steps, Path: "/a"}

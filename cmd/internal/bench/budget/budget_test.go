@@ -43,6 +43,7 @@ func TestBudgets(t *testing.T) {
 		{"200-files-in-sync", files(200, workload.InSync)},
 		{"100-files-changed", files(100, workload.Changed)},
 		{"100-files-new", files(100, workload.New)},
+		{"tree-of-1000-new", newTree(1000)},
 		{"playbook-100-files", tasksFor(100)},
 		{"playbook-first-run", site(0)},
 		{"playbook-in-sync", site(1)},
@@ -89,8 +90,17 @@ func TestBudgets(t *testing.T) {
 }
 
 func files(n int, before workload.State, variables ...string) func(*testing.T) counts {
+	return applyFiles(workload.Files{Dir: "/srv/files", Count: n}, before, variables...)
+}
+
+// newTree counts one task that creates that many files.
+func newTree(n int) func(*testing.T) counts {
+	return applyFiles(workload.Files{Dir: "/srv/files", Count: n, Tree: true}, workload.New)
+}
+
+func applyFiles(f workload.Files, before workload.State, variables ...string) func(*testing.T) counts {
 	return func(t *testing.T) counts {
-		host, f := start(t), workload.Files{Dir: "/srv/files", Count: n}
+		host := start(t)
 		must(t, f.Prepare(host.Root(), before))
 		c := apply(t, host, f, before != workload.InSync, variables...)
 		must(t, f.Verify(host.Root()))

@@ -16,7 +16,8 @@ import (
 type Files struct {
 	Dir     string // absolute; must exist
 	Count   int
-	Version int // part of every file's content
+	Version int  // part of every file's content
+	Tree    bool // one task has all files
 }
 
 func (f Files) path(i int) string { return filepath.Join(f.Dir, "f"+strconv.Itoa(i)) }
@@ -25,12 +26,24 @@ func (f Files) body(i int) string { return fmt.Sprintf("file %d, version %d\n", 
 // Build adds the stage "files".
 func (f Files) Build(p *recipes.Play) error {
 	p.Stage("files", p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error {
+		if f.Tree {
+			h.Do(f.tree())
+			return nil
+		}
 		for i := range f.Count {
 			h.Do(file.Content{Path: f.path(i), Body: f.body(i)})
 		}
 		return nil
 	}))
 	return nil
+}
+
+func (f Files) tree() file.Tree {
+	tree := file.Tree{Path: f.Dir}
+	for i := range f.Count {
+		tree.Entries = append(tree.Entries, file.Entry{Name: filepath.Base(f.path(i)), Body: f.body(i)})
+	}
+	return tree
 }
 
 // WritePlaybook writes a playbook for the same files into dir, and returns its path. Half of them have a

@@ -24,7 +24,7 @@ type Link struct {
 	Guard    string     // see [Guard]
 	Seen     string     // what Guard is made from; if it is empty, the link is not guarded together with others
 	Script   sh.Script
-	Staged   string // absolute path of a file on the host that holds [Staged] of the apply script instead
+	Staged   string // absolute path of a file on the host that holds [Staged] of a script, which Script runs with [RunStaged]
 	Upload   string // absolute path of a file on the host that the apply script finds in $hrun_upload
 	Always   bool   // the apply script's exit status decides, and no probe follows it
 
@@ -71,7 +71,7 @@ const earlySeconds = 3
 const uptime = "_uptime() { _s=0; read -r _s _d </proc/uptime; _s=${_s%.*}; } 2>/dev/null\n"
 
 // idle reports whether the link only guards the links after it.
-func (l Link) idle() bool { return l.Script == "" && l.Staged == "" && l.Write == nil }
+func (l Link) idle() bool { return l.Script == "" && l.Write == nil }
 
 // maySync reports whether the link's change may use [atomicwrite.Sync].
 func (l Link) maySync() bool {
@@ -92,6 +92,9 @@ func Guard(stdout string) string {
 // first, so an interruption leaves nothing behind; the shell keeps reading the open
 // file.
 func Staged(apply sh.Script) sh.Script { return `rm -f "$hrun_staged"` + "\n" + apply }
+
+// RunStaged is the command that runs the file of [Link.Staged].
+const RunStaged sh.Script = `. "$hrun_staged"`
 
 // Chain runs the links in order. It stops before the first link whose guard fails, or
 // after the first link that fails. A link fails if its apply script or probe exits
@@ -209,7 +212,7 @@ func (c *chain) change(i int) {
 	}
 	apply := l.Script
 	if l.Staged != "" {
-		apply = "hrun_staged=" + sh.Word(l.Staged) + "\n. " + `"$hrun_staged"`
+		apply = "hrun_staged=" + sh.Word(l.Staged) + "\n" + apply
 	}
 	if l.Upload != "" {
 		apply = "hrun_upload=" + sh.Word(l.Upload) + "\ntrap " + `'rm -f "$hrun_upload"' 0` + "\n" + apply

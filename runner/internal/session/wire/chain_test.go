@@ -152,11 +152,11 @@ func TestStagedRemedyRemovesItsFile(t *testing.T) {
 		if want := "apply 0 |probe 0 first |stale 1 "; got != want {
 			t.Fatalf("%q", got)
 		}
-		got = chain(t, s, []wire.Link{{Task: 0, Guard: guardOfListing("first", "it's staged"), Staged: stage("it's staged", long)}}, 1)
+		got = chain(t, s, []wire.Link{{Task: 0, Guard: guardOfListing("first", "it's staged"), Script: wire.RunStaged, Staged: stage("it's staged", long)}}, 1)
 		if want := "apply 0 first end |probe 0 done first |stale 1 "; got != want {
 			t.Errorf("%q", got)
 		}
-		got = chain(t, s, []wire.Link{{Task: 0, Guard: wire.Guard("something else"), Staged: stage("unused", long)}}, 1)
+		got = chain(t, s, []wire.Link{{Task: 0, Guard: wire.Guard("something else"), Script: wire.RunStaged, Staged: stage("unused", long)}}, 1)
 		if want := "stale 0 |probe 0 done first "; got != want {
 			t.Errorf("%q", got)
 		}
