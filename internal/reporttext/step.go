@@ -11,13 +11,21 @@ import (
 // Changes puts the steps of a task into words. One that has failed has none: it neither would
 // make the change nor has made it.
 func Changes(e report.Event) (words []string) {
-	for i, s := range e.Steps {
-		if !IsFailure(e) && (i == 0 || !repeats(s, e.Steps[i-1])) {
-			text, _ := Step(e, s)
-			words = append(words, text)
-		}
+	for _, s := range WordedSteps(e) {
+		text, _ := Step(e, s)
+		words = append(words, text)
 	}
 	return words
+}
+
+// WordedSteps returns the steps that [Changes] has words for.
+func WordedSteps(e report.Event) (steps []report.Step) {
+	for i, s := range e.Steps {
+		if !IsFailure(e) && (i == 0 || !repeats(s, e.Steps[i-1])) {
+			steps = append(steps, s)
+		}
+	}
+	return steps
 }
 
 // repeats reports whether a step only has the attributes of a new file, which the summary of

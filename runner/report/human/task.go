@@ -25,10 +25,11 @@ func (r *Reporter) tasks(e report.Event, names []string) string {
 		return ""
 	}
 	summary := r.summary(e)
-	if listsFiles(e) {
-		names = reporttext.Changes(e)
-	}
 	visible := append([]string{e.Stage, e.Title(), string(e.Result), summary, e.YAML}, names...)
+	if listsChanges(e) {
+		names = r.listed(e)
+		visible = append(visible, reporttext.Changes(e)...) // hosts may differ in those that are left out
+	}
 	if e.Result == report.Rescued {
 		visible = append(visible, e.Stdout, e.Stderr)
 	}
