@@ -117,8 +117,12 @@ func WithModel(e Effects, m Model) Effects {
 
 // ModelOf returns the model, or nil, and the effects that it does not account for.
 func ModelOf(e Effects) (Model, Effects) {
+	modeled := map[Resource]bool{} // a tree has thousands
+	for _, r := range e.modeled {
+		modeled[r] = true
+	}
 	rest := func(all []Resource) []Resource {
-		return slices.DeleteFunc(slices.Clone(all), func(r Resource) bool { return slices.Contains(e.modeled, r) })
+		return slices.DeleteFunc(slices.Clone(all), func(r Resource) bool { return modeled[r] })
 	}
 	return e.model, Effects{Reads: rest(e.Reads), Alters: rest(e.Alters), traits: e.traits}
 }

@@ -67,15 +67,18 @@ func (d Directory) Effects(got string) tasks.Effects {
 
 // Effects implements [tasks.Declarer].
 func (t Tree) Effects(got string) tasks.Effects {
-	v := view{path: t.Path, owner: t.Owner, follows: effect.Directory, deep: t.Purge, more: treePrinter{t, got}.print, writes: t.Entries}
+	v := view{path: t.Path, owner: t.Owner, follows: effect.Directory, deep: t.Purge, more: treePrinter{t, got}.print}
 	if !t.Purge {
+		listed := map[string]bool{".": true, "/": true}
 		for _, e := range t.Entries {
-			for name := e.Name; name != "." && name != "/"; name = path.Dir(name) {
+			for name := e.Name; !listed[name]; name = path.Dir(name) {
+				listed[name] = true
 				v.entries = append(v.entries, path.Join(t.Path, name))
 			}
 		}
 	}
-	return creating(got, model{v, t.change}.effects())
+	m := model{v, t.change}
+	return creating(got, effect.WithModel(m.effects(), treeModel{m, t}))
 }
 
 // creating makes a task wait for planned packages if its directory is absent, because they

@@ -22,21 +22,6 @@ type view struct {
 
 	// more returns what the probe prints after the status of a file or directory. It may be nil.
 	more func(f effect.File, s effect.State) (string, error)
-
-	writes []Entry // of a [Tree]
-}
-
-// Digests tells the host record what the task writes, by relative name. Only a file has a digest.
-func (v view) Digests() map[string]string {
-	entries, _ := complete(v.writes) // Plan reports the error
-	digests := map[string]string{}
-	for _, e := range entries {
-		digests[e.Name] = ""
-		if e.kind() == "file" {
-			digests[e.Name] = digest(e.Body)
-		}
-	}
-	return digests
 }
 
 // subject returns the files that the probe looks at.

@@ -28,7 +28,7 @@ func (p plan) path() (path string, named bool) {
 	for _, r := range p.item.effects(p.from).Alters {
 		isPath := r.Kind == effect.Path || r.Kind == effect.Tree
 		literal := r.Name != "" && !strings.Contains(r.Name, effect.Wildcard)
-		if isPath && literal && !slices.Contains(altered, r.Name) {
+		if isPath && literal {
 			altered = append(altered, r.Name)
 		}
 	}
@@ -40,13 +40,14 @@ func (p plan) path() (path string, named bool) {
 		}
 	}
 	// The others may be directories that are created on the way.
-	leaves := slices.DeleteFunc(slices.Clone(altered), func(dir string) bool {
-		return slices.ContainsFunc(altered, func(other string) bool { return strings.HasPrefix(other, dir+"/") })
-	})
-	if len(leaves) != 1 {
+	if len(altered) == 0 {
 		return "", false
 	}
-	return leaves[0], false
+	leaf := slices.MaxFunc(altered, func(a, b string) int { return len(a) - len(b) })
+	if slices.ContainsFunc(altered, func(dir string) bool { return !strings.HasPrefix(leaf+"/", dir+"/") }) {
+		return "", false
+	}
+	return leaf, false
 }
 
 // addPaths names the file in each step that concerns it, unless the title of a recipe's task does.

@@ -112,11 +112,12 @@ func tidy(name string) string {
 }
 
 // join returns a script that runs all the lines, whatever their statuses.
-func join(lines []sh.Script) (s sh.Script) {
+func join(lines []sh.Script) sh.Script {
+	var s strings.Builder
 	for _, line := range lines {
-		s += line + "\n"
+		s.WriteString(string(line) + "\n")
 	}
-	return s
+	return sh.Script(s.String())
 }
 
 // Recorded succeeds if the last change has been recorded in full.

@@ -57,15 +57,39 @@ type writingModel interface {
 }
 
 // A treeModel is the [effect.Model] of a task that may write several entries of one directory.
-type treeModel interface{ Digests() map[string]string }
+type treeModel interface {
+	Top(got string) (dir string, isNew bool)
+	Digests() map[string]string        // of all entries, by relative name
+	InSync(got string) map[string]bool // by absolute path
+}
 
-// addEntries notes what a change writes in a directory, so that an undo knows that even if the run is killed.
-func (w *Work) addEntries(p Plan) {
+// addTree adds what the model of a task knows about its directory, if it has one.
+func (w *Work) addTree(p Plan) {
 	model, _ := effect.ModelOf(p.Effects)
-	m, is := model.(treeModel)
-	if !is {
+	if m, is := model.(treeModel); is {
+		w.narrowPaths(m, p.Got)
+		w.addEntries(m)
+	}
+}
+
+// narrowPaths spares the host a copy of each entry that stays as it is. Single paths cost much more than
+// those of a tree, so a new directory is recorded as one, and so is a change beyond the limit of a tree.
+func (w *Work) narrowPaths(m treeModel, got string) {
+	top, isNew := m.Top(got)
+	if !slices.Contains(w.Paths, top) { // it is a tree already, or cannot be recorded
 		return
 	}
+	inSync := m.InSync(got)
+	w.Paths = slices.DeleteFunc(w.Paths, func(name string) bool { return inSync[name] })
+	if isNew || len(w.Paths) > maxTreePaths {
+		w.Paths = slices.DeleteFunc(w.Paths, func(name string) bool { return strings.HasPrefix(name+"/", top+"/") })
+		w.Trees = append(w.Trees, top)
+		w.named = append(w.named, effect.Tree.Of(top)...)
+	}
+}
+
+// addEntries notes what a change writes in a directory, so that an undo knows that even if the run is killed.
+func (w *Work) addEntries(m treeModel) {
 	digests := m.Digests()
 	if len(digests) == 0 || len(digests) > maxTreePaths {
 		return

@@ -159,7 +159,7 @@ func ofDeclaration(p Plan) (w Work) {
 	if links || len(w.Paths) == 1 && len(w.Trees) == 0 {
 		w.Planned = planned(p)
 	}
-	w.addEntries(p)
+	w.addTree(p)
 	w.Scope = scopeOf(p.Change)
 	w.NoFollow = links || w.Scope == hostrecord.Removes
 	w.members = effect.MembersOf(p.Effects)
