@@ -122,7 +122,8 @@ second() { haproxy -q -D "$@"; }
 		"second -f haproxy.cfg -C /etc/haproxy":                         "fails",
 		"env -C /etc/haproxy haproxy -q -D -f haproxy.cfg":              "fails",
 
-		"cd /etc/haproxy; sed -i '1a chroot /run/jail' haproxy.cfg; env -u PWD haproxy -q -D -f haproxy.cfg": "fails",
+		"sed -i '1a chroot /run/jail' /etc/haproxy/haproxy.cfg; second -f /etc/haproxy/haproxy.cfg": "fails",
+		"cd /run/own; sed -i '1a chroot /run/jail' haproxy.cfg; second -f haproxy.cfg":              "warns",
 
 		"cd /run/own; second -f haproxy.cfg":                 "warns",
 		"cd /etc/haproxy; second -f haproxy.cfg -C /run/own": "warns",

@@ -13,7 +13,7 @@ type instance struct {
 	byAgent    bool // it has the resource agent's arguments
 	inherited  bool // it has the environment of some agent for haproxy
 	inPIDFile  bool
-	usesConfig bool // its arguments name the managed configuration, or seem to
+	usesConfig bool // its arguments name the managed configuration
 	sockets    []socket
 }
 

@@ -30,12 +30,12 @@ set -- $proxies_masters
 // describeInstances has the masters as its arguments.
 //
 // proxies_name_config takes a process ID, and reads its arguments. -f may also name a directory of configuration
-// files. A chroot hides the directory that haproxy was started in, so the plain name counts if it leads nowhere.
+// files. A chroot hides the directory that haproxy was started in, so a relative name then leads nowhere.
 const describeInstances sh.Script = `proxies_name_config() {
 	proxies_option=
 	while IFS= read -r proxies_arg; do
 		case $proxies_arg in /*) proxies_path=$proxies_arg ;; *) proxies_path=/proc/$1/cwd/$proxies_arg ;; esac
-		case ${proxies_arg#./} in haproxy.cfg | /etc/haproxy/haproxy.cfg) [ -e "$proxies_path" ] || return 0 ;; esac
+		[ "$proxies_path" != /etc/haproxy/haproxy.cfg ] || return 0
 		[ ! "$proxies_path" -ef /etc/haproxy/haproxy.cfg ] || return 0
 		[ "$proxies_option" != -f ] || [ ! "$proxies_path" -ef /etc/haproxy ] || return 0
 		proxies_option=$proxies_arg
