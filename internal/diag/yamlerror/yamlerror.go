@@ -4,6 +4,7 @@ package yamlerror
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"strings"
 
 	"go.yaml.in/yaml/v4"
@@ -32,15 +33,39 @@ func Explain(err error, file []byte) (line int, message string) {
 	if bytes.Contains(lines[line-1], []byte(": {{")) {
 		return line, "a value that begins with {{ needs quotes"
 	}
+	line, message = mistakeOf(found, line)
+	if bracket, opened := unclosedBracket(found, lines[:line-1]); bracket != "" {
+		message += fmt.Sprintf("; or the %s in line %d is not closed", bracket, opened)
+	}
+	return line, message
+}
+
+func mistakeOf(found *yaml.LoadError, gaveUpAt int) (line int, message string) {
 	for _, m := range mistakes {
 		if strings.Contains(found.Message, m.found) && strings.Contains(found.ContextMsg, m.within) {
 			if m.atStart {
-				line = max(1, found.ContextMark.Line)
+				return max(1, found.ContextMark.Line), m.means
 			}
-			return line, m.means
+			return gaveUpAt, m.means
 		}
 	}
-	return line, found.Message
+	return gaveUpAt, found.Message
+}
+
+// unclosedBracket returns a { or [ that is still open after the lines before an error, or "". The library
+// reads on past a missing bracket, and its error may then be about something else.
+func unclosedBracket(found *yaml.LoadError, before [][]byte) (bracket string, line int) {
+	brackets := map[string]string{"while parsing a flow mapping": "{", "while parsing a flow sequence": "["}
+	if brackets[found.ContextMsg] == "" {
+		err := yaml.Load(bytes.Join(before, []byte("\n")), new(yaml.Node))
+		if !errors.As(err, &found) {
+			return "", 0
+		}
+	}
+	if found.ContextMark.Line > len(before) {
+		return "", 0
+	}
+	return brackets[found.ContextMsg], found.ContextMark.Line
 }
 
 // Anchor reports whether err is about an undefined anchor, and returns its name.

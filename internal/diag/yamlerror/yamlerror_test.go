@@ -27,7 +27,10 @@ func TestExplain(t *testing.T) {
 		{"a: 1\nb: 'it\nc: 1\n", 2, "the quote that opens here"},
 		{"a: \"it\n---\n", 1, "the quote that opens here"},
 		{"a: 'it's'", 1, "closing quote"},
-		{"a: {b: 1\nc: 2", 2, "a comma or }"},
+		{"a: {b: 1\nc: 2", 2, "a comma or } is missing here; or the { in line 1 is not closed"},
+		{"a:\n  b: [c\n  d: 1\n", 3, "or the [ in line 2 is not closed"},
+		{"a:\n  b:\n    c: {d: e\n  f: # x\n    g: 1\n", 4, "or the { in line 3 is not closed"},
+		{"a:\n  b: {c: d,\n  e:\n    f: 1\n", 4, "or the { in line 2 is not closed"},
 		{"a: [b\n", 1, "a comma or ]"},
 		{"a:\n\tb: 1", 2, "indent YAML with spaces"},
 		{"a: 1\n\tb: 1", 2, "indent YAML with spaces"},
@@ -48,6 +51,15 @@ func TestExplain(t *testing.T) {
 		}
 		if line, message := yamlerror.Explain(err, []byte(c.file)); line != c.line || !strings.Contains(message, c.want) {
 			t.Errorf("%q: line %d: %s\nwant line %d, %s\nthe library says %v", c.file, line, message, c.line, c.want, err)
+		}
+	}
+}
+
+func TestBracketsThatAreClosedAreNotBlamed(t *testing.T) {
+	for _, file := range []string{"a: {b: 1}\nc: x: y", "a: [\n  1,\n  @x]", "a: 1\nb: {c: 1 d: 2}", "a: '{'\nb: x: y"} {
+		err := yaml.Load([]byte(file), new(yaml.Node))
+		if _, message := yamlerror.Explain(err, []byte(file)); strings.Contains(message, "not closed") {
+			t.Errorf("%q: %s", file, message)
 		}
 	}
 }
