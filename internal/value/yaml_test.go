@@ -72,7 +72,7 @@ func TestParseYAMLFaults(t *testing.T) {
 		"a: 1\nb: 'it\nc: 1\n":                 "f:2: the quote that opens here is not closed",
 		"a: {{ b }}":                           "f:1: a key must be a single value, not a mapping (a value that begins with {{ needs quotes)",
 		"a: {{ b }}/c":                         "f:1: a value that begins with {{ needs quotes",
-		"a: {b: 1\nc: 2":                       "f:2: a comma or } is missing here",
+		"a: {b: 1\nc: 2":                       "f:2: a comma or } is missing here; or the { in line 1 is not closed",
 		"a: *":                                 "f:1: text that begins with * needs quotes",
 		"a: x\nb: caf\xe9":                     "f:2: invalid encoding; save the file as UTF-8",
 		"a: 1\n---\nb: 2":                      "f:3: only one YAML document is allowed",
