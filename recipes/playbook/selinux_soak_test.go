@@ -25,12 +25,12 @@ import (
 const inGuest = "HRUN_TEST_SELINUX_GUEST"
 
 // guestInit loads Debian's policy, and runs the test as an administrator would log in, with the
-// policy enforced.
+// policy enforced. The guest has no Go, so HOME is the one by which testenv knows that it is set up.
 const guestInit = `#!/bin/sh
-export PATH=/usr/sbin:/usr/bin HOME=/root ` + inGuest + `=1
+export PATH=/usr/sbin:/usr/bin HOME=/tmp/hrun-test-home-0 ` + inGuest + `=1
 mount -t proc proc /proc && mount -t sysfs sysfs /sys && mount -t devtmpfs dev /dev && ln -s /proc/self/fd /dev/fd &&
 mount -t selinuxfs selinuxfs /sys/fs/selinux && load_policy &&
-for d in /srv /opt /tmp; do mount -t tmpfs tmpfs $d; done &&
+for d in /srv /opt /tmp; do mount -t tmpfs tmpfs $d; done && mkdir "$HOME" &&
 restorecon -RF /etc /usr /var /root /srv /opt /tmp /dev &&
 runcon unconfined_u:unconfined_r:unconfined_t:s0 sh -c 'setenforce 1 && /usr/bin/guest -test.run "^TestSoakSELinux$"'
 echo "guest status $?"
