@@ -203,9 +203,11 @@ func (c Change) Empty() bool { return len(c.Steps) == 0 }
 // Script joins the apply scripts in order, stopping at the first failure. Each
 // runs in its own subshell, so it may call exit.
 func (c Change) Script() sh.Script {
-	s := make([]sh.Script, len(c.Steps))
+	var s []sh.Script
 	for i, st := range c.Steps {
-		s[i] = sh.Subshell(st.Do)
+		if i == 0 || st.Do != ":" { // a tree may have thousands that do nothing
+			s = append(s, sh.Subshell(st.Do))
+		}
 	}
 	return sh.Lines(s...)
 }

@@ -3,6 +3,7 @@ package file
 import (
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
 	"github.com/hrun-dev/hrun/internal/script/safelink"
@@ -26,8 +27,8 @@ func (t Tree) purge(others []other) (steps []tasks.Step) {
 }
 
 // remove enters the parent directory and verifies that it is inside the tree,
-// so that a concurrent rename cannot redirect it. The entry may be gone by then,
-// since an earlier write removes the staging directories of a crashed run.
+// so that a concurrent rename cannot redirect it. The staging directory of a
+// crashed run may be gone by then, since an earlier write removes it.
 func (t Tree) remove(o other) sh.Script {
 	rm := sh.Cmd("rm", "-f", "./"+path.Base(o.name))
 	if o.directory {
@@ -37,10 +38,13 @@ func (t Tree) remove(o other) sh.Script {
 	if below != "." {
 		real += "/" + sh.Word(below)
 	}
-	entry := sh.Word(path.Join(t.Path, o.name))
+	var unlessGone sh.Script
+	if strings.Contains("/"+o.name, "/.hrun.") {
+		entry := sh.Word(path.Join(t.Path, o.name))
+		unlessGone = `[ -e ` + entry + ` ] || [ -L ` + entry + " ] || exit 0\n"
+	}
 	return `(
-[ -e ` + entry + ` ] || [ -L ` + entry + ` ] || exit 0
-` + atomicwrite.Unmounted(t.Path) + ` || exit
+` + unlessGone + atomicwrite.Unmounted(t.Path) + ` || exit
 ` + safelink.Enter(t.Path) + ` && r=$(pwd -P) && cd -P ` + sh.Word("./"+below) + ` && [ "$(pwd -P)" = ` + real + ` ] || {
 	` + sh.Cmd("echo", "another process is modifying "+t.Path) + ` >&2
 	exit 1

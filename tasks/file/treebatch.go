@@ -20,20 +20,25 @@ type batch struct {
 // minBatch is the least number of entries for which a batch is worthwhile.
 const minBatch = 8
 
-// batchSize is in bytes.
-type batchSize struct{ names, texts int }
+type batchSize struct {
+	entries      int
+	names, texts int // in bytes
+}
 
-// The limits of a batch keep its command lines short, and the shell's memory small.
+// The limits of a batch spare the shell's stack, its command lines and its memory.
 const (
-	maxBatchNames = 32 << 10
-	maxBatchTexts = 2 << 20
+	maxBatchEntries = 1000
+	maxBatchNames   = 32 << 10
+	maxBatchTexts   = 2 << 20
 )
 
 func (s batchSize) plus(other batchSize) batchSize {
-	return batchSize{s.names + other.names, s.texts + other.texts}
+	return batchSize{s.entries + other.entries, s.names + other.names, s.texts + other.texts}
 }
 
-func (s batchSize) fits() bool { return s.names <= maxBatchNames && s.texts <= maxBatchTexts }
+func (s batchSize) fits() bool {
+	return s.entries <= maxBatchEntries && s.names <= maxBatchNames && s.texts <= maxBatchTexts
+}
 
 // batchScripts returns the apply scripts of the entries that are created in a batch, by name. The first
 // of each batch does the work of all. created must be sorted, and have all that is below its directories.
@@ -84,7 +89,7 @@ func subtreeSizes(entries []Entry) map[string]batchSize {
 	sizes := map[string]batchSize{}
 	var excluded []string
 	for _, e := range entries {
-		size := batchSize{names: len(e.Name) + len(" ./"), texts: len(e.Body) + len(e.Target)}
+		size := batchSize{entries: 1, names: len(e.Name) + len(" ./"), texts: len(e.Body) + len(e.Target)}
 		for name := e.Name; name != "."; name = path.Dir(name) {
 			sizes[name] = sizes[name].plus(size)
 			if !e.canBeStaged() {

@@ -170,15 +170,16 @@ func TestLargeTreeHasFewScriptsOfBoundedSize(t *testing.T) {
 		entries = append(entries, numbered(fmt.Sprint("modules/", i, "/lib"), 10, 8<<10)...)
 	}
 	entries = append(entries, numbered(strings.Repeat("long", 50), 1000, 0)...)
+	entries = append(entries, numbered("", 3000, 0)...)
 	c, err := file.Tree{Path: "/srv/app", Entries: entries}.Plan("absent\n")
 	must(t, err)
 	scripts := working(c)
-	if len(scripts) > 20 {
-		t.Errorf("%d scripts, want at most 20", len(scripts))
+	if len(scripts) > 25 {
+		t.Errorf("%d scripts, want at most 25", len(scripts))
 	}
 	for _, s := range scripts {
-		if len(s) > 3<<20 {
-			t.Errorf("a script has %d bytes", len(s))
+		if commands := strings.Count(string(s), "&&\n"); len(s) > 3<<20 || commands > 2100 {
+			t.Errorf("a script has %d bytes and %d commands", len(s), commands)
 		}
 		for line := range strings.Lines(string(s)) {
 			if len(line) > 64<<10 {

@@ -27,19 +27,21 @@ func (m treeModel) Digests() map[string]string {
 	return digests
 }
 
-// InSync returns the paths of the entries that a change leaves alone.
-func (m treeModel) InSync(got string) map[string]bool {
+// Compare returns the paths of the entries that a change leaves alone, and of those that it creates.
+func (m treeModel) Compare(got string) (inSync, missing map[string]bool) {
 	entries, _ := complete(m.tree.Entries)
 	was := treePrinter{m.tree, got}.before()
-	paths := map[string]bool{}
+	inSync, missing = map[string]bool{}, map[string]bool{}
 	for _, e := range entries {
+		name := path.Join(m.tree.Path, e.Name)
 		if _, exists := was.entries[e.Name]; !exists {
+			missing[name] = true
 			continue
 		}
 		c, err := m.tree.plan(e, was.of(e))
 		if err == nil && c.Empty() {
-			paths[path.Join(m.tree.Path, e.Name)] = true
+			inSync[name] = true
 		}
 	}
-	return paths
+	return inSync, missing
 }

@@ -39,10 +39,10 @@ func (p plan) path() (path string, named bool) {
 			return path, true
 		}
 	}
-	// The others may be directories that are created on the way.
 	if len(altered) == 0 {
 		return "", false
 	}
+	// All but the longest may be directories that are created on the way to it.
 	leaf := slices.MaxFunc(altered, func(a, b string) int { return len(a) - len(b) })
 	if slices.ContainsFunc(altered, func(dir string) bool { return !strings.HasPrefix(leaf+"/", dir+"/") }) {
 		return "", false

@@ -66,14 +66,14 @@ func (s *Session) Prepare(ctx context.Context, l *Link, progress func(line strin
 // scripts returns the link's script, and the part of it that must be uploaded, if any.
 //
 // A shell parses a compound command whole, and each fork then takes longer, so that the time of a change
-// would grow with the square of its steps. An upload therefore has only the steps, one after the other,
-// unless a job or another user runs them, who cannot read it.
+// would grow with the square of its steps. So the upload has only the steps, one after the other.
+// That is not possible for a job or another user, since those run in a shell of their own.
 func (l *Link) scripts() (script, staged sh.Script) {
 	script = l.around(applyScript(l.Change))
 	switch {
 	case len(script) < uploadAbove:
 		return script, ""
-	case l.User != "" || l.JobLimit > 0:
+	case l.User != "" || l.JobLimit > 0 || len(workingSteps(l.Change)) < 2:
 		return wire.RunStaged, script
 	}
 	return l.around(wire.RunStaged), stepByStep(l.Change)
@@ -105,10 +105,10 @@ func (l *Link) notifying(script sh.Script) sh.Script {
 // step needs none of its own, unless it could replace the trap that removes its upload.
 func applyScript(c tasks.Change) sh.Script {
 	working := workingSteps(c)
-	if len(working) == 1 && c.Upload() == nil {
-		return sh.Group(working[0].Do)
+	if len(working) != 1 || c.Upload() != nil {
+		return c.Script()
 	}
-	return tasks.Change{Steps: working}.Script()
+	return sh.Group(working[0].Do)
 }
 
 // stepByStep is like [applyScript], but each step is a command of its own.
@@ -120,13 +120,9 @@ func stepByStep(c tasks.Change) sh.Script {
 	return sh.Script(strings.Join(commands, " || exit\n"))
 }
 
-// workingSteps leaves out the steps that do nothing, unless all are such.
+// workingSteps leaves out the steps that do nothing.
 func workingSteps(c tasks.Change) []tasks.Step {
-	working := slices.DeleteFunc(slices.Clone(c.Steps), func(s tasks.Step) bool { return s.Do == ":" })
-	if len(working) == 0 {
-		return c.Steps
-	}
-	return working
+	return slices.DeleteFunc(slices.Clone(c.Steps), func(s tasks.Step) bool { return s.Do == ":" })
 }
 
 func (s *Session) upload(ctx context.Context, login *program.Login, what string, body io.Reader) (string, error) {

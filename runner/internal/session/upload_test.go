@@ -168,7 +168,7 @@ func TestPrepareChoosesHowAChangeIsApplied(t *testing.T) {
 		long := sh.Script(strings.Repeat("a", 1<<20-len(sh.Group(""))))
 		r.equal("shorter", prepared(r, Link{Change: steps(long[1:])}).wire.Staged, "")
 		r.equal("that long", prepared(r, Link{Change: steps(long)}).wire.Staged, "/sftp/1")
-		r.equal("it removes itself", r.fake.files[0] == string(wire.Staged(sh.Subshell(long))), true)
+		r.equal("it removes itself", r.fake.files[0] == string(wire.Staged(sh.Group(long))), true)
 	})
 	rule(t, "an uploaded script has one command for each step", func(r *trial) {
 		r.given(Batch{})

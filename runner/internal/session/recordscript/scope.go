@@ -3,7 +3,6 @@ package recordscript
 import (
 	"crypto/sha256"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -54,48 +53,6 @@ func onlyWrites(c tasks.Change) bool {
 // the file on the host that it copies, if any. The digest is empty if it writes none.
 type writingModel interface {
 	Written(got string) (digest, source string)
-}
-
-// A treeModel is the [effect.Model] of a task that may write several entries of one directory.
-type treeModel interface {
-	Top(got string) (dir string, isNew bool)
-	Digests() map[string]string        // of all entries, by relative name
-	InSync(got string) map[string]bool // by absolute path
-}
-
-// addTree adds what the model of a task knows about its directory, if it has one.
-func (w *Work) addTree(p Plan) {
-	model, _ := effect.ModelOf(p.Effects)
-	if m, is := model.(treeModel); is {
-		w.narrowPaths(m, p.Got)
-		w.addEntries(m)
-	}
-}
-
-// narrowPaths spares the host a copy of each entry that stays as it is. Single paths cost much more than
-// those of a tree, so a new directory is recorded as one, and so is a change beyond the limit of a tree.
-func (w *Work) narrowPaths(m treeModel, got string) {
-	top, isNew := m.Top(got)
-	if !slices.Contains(w.Paths, top) { // it is a tree already, or cannot be recorded
-		return
-	}
-	inSync := m.InSync(got)
-	w.Paths = slices.DeleteFunc(w.Paths, func(name string) bool { return inSync[name] })
-	if isNew || len(w.Paths) > maxTreePaths {
-		w.Paths = slices.DeleteFunc(w.Paths, func(name string) bool { return strings.HasPrefix(name+"/", top+"/") })
-		w.Trees = append(w.Trees, top)
-		w.named = append(w.named, effect.Tree.Of(top)...)
-	}
-}
-
-// addEntries notes what a change writes in a directory, so that an undo knows that even if the run is killed.
-func (w *Work) addEntries(m treeModel) {
-	digests := m.Digests()
-	if len(digests) == 0 || len(digests) > maxTreePaths {
-		return
-	}
-	w.entries = slices.Sorted(maps.Keys(digests))
-	w.Planned = "any " + strings.Join(slices.Compact(slices.Sorted(maps.Values(digests))), " ")
 }
 
 // maybe comes before a planned digest that the change need not write.

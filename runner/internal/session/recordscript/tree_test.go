@@ -3,8 +3,10 @@ package recordscript_test
 import (
 	"fmt"
 	"maps"
+	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/undo"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -46,14 +48,29 @@ func TestOnlyTheChangedEntriesOfATreeAreRecorded(t *testing.T) {
 	l.mustUndoTo(before)
 }
 
-func TestTreeBeyondTheLimit(t *testing.T) {
+func TestUndoOfANewTreeSparesTheFileOfAnotherProgram(t *testing.T) {
 	t.Parallel()
 	l := newLab(t)
-	l.sh(`mkdir site`)
+	l.prelude = fmt.Sprintf(`mv() { [ ! -d %[1]s ] || echo theirs >%[1]s/data; command mv "$@"; }`, l.path("site"))
+	l.apply(l.tree(file.Entry{Name: "ours", Body: "1"}))
+	l.prelude = ""
+	l.mustUndo(undo.Recipe{})
+	l.sh(`[ "$(ls site)" = data ]`)
+}
+
+// emptyFiles are more than the record has of one tree.
+func emptyFiles() []file.Entry {
 	entries := make([]file.Entry, 2001)
 	for i := range entries {
 		entries[i].Name = fmt.Sprint(i)
 	}
+	return entries
+}
+
+func TestNewTreeBeyondTheLimit(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	entries := emptyFiles()
 	l.apply(l.tree(entries...))
 	l.sh(`[ "$(grep -c ^before "$record"/0*/log)" = 1 ] && grep -q '^lost.*more than 2000 paths' "$record"/0*/log`)
 
@@ -61,4 +78,17 @@ func TestTreeBeyondTheLimit(t *testing.T) {
 	entries[7].Body = "a small change can still be undone"
 	l.apply(l.tree(entries...))
 	l.mustUndoTo(before)
+}
+
+func TestReplacedFileIsRestoredDespiteManyNewOnes(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	l.sh(`mkdir site; echo old >site/config`)
+	l.apply(l.tree(append(emptyFiles(), file.Entry{Name: "config", Body: "new"})...))
+	warnings, err := l.undo(undo.Recipe{})
+	must(t, err)
+	if !strings.Contains(fmt.Sprint(warnings), hostrecord.UnknownFiles) {
+		t.Errorf("the warnings are %q, want one for the new files", warnings)
+	}
+	l.sh(`grep -x old site/config && [ -e site/2000 ]`)
 }

@@ -159,7 +159,6 @@ func ofDeclaration(p Plan) (w Work) {
 	if links || len(w.Paths) == 1 && len(w.Trees) == 0 {
 		w.Planned = planned(p)
 	}
-	w.addTree(p)
 	w.Scope = scopeOf(p.Change)
 	w.NoFollow = links || w.Scope == hostrecord.Removes
 	w.members = effect.MembersOf(p.Effects)
@@ -175,6 +174,7 @@ func ofDeclaration(p Plan) (w Work) {
 		note(hostrecord.UnknownFiles)
 	}
 	w.Wide = w.Irreversible != "" || len(units) > 0
+	w.addTree(p)
 	return w
 }
 
