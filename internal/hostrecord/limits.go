@@ -3,6 +3,8 @@ package hostrecord
 import (
 	"fmt"
 	"time"
+
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // The limits of a record. The manual states them.
@@ -13,6 +15,17 @@ const (
 	maxLogBytes  = 4 << 20   // of the logs of earlier runs
 	maxCopyBytes = 256 << 20 // of the copies of earlier runs
 )
+
+// ReadFree sets $_rec_x to the KiB that are free in the current directory, and $_rec_y to the inodes if the
+// file system has a limit on those. It replaces the positional parameters. It prefers stat(1), since the df(1)
+// of BusyBox fails in a chroot.
+const ReadFree sh.Script = `set -- $(stat -f -c '%a %S %c %d' .)
+case $#:$1$2$3$4 in
+  4:*[!0-9]* | [!4]*) set -- $(df -Pk . | tail -n 1); _rec_x=${4-} ;;
+  *) _rec_x=$(($1 * $2 / 1024)); [ "$3" = 0 ] || _rec_y=$4 ;;
+esac
+case $_rec_x in '' | *[!0-9]*) _rec_x=0 ;; esac
+`
 
 // Folding replaces the oldest logs with an index.
 type Folding struct {

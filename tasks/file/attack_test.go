@@ -62,7 +62,9 @@ func TestStagingDirectorySwappedForALink(t *testing.T) {
 				return file.Secret{Path: root + "/home/f", Body: sh.NewSecret("new")}
 			},
 			"line": func(root string) tasks.Task { return file.Line{Path: root + "/home/f", Line: "new"} },
-			"tree": func(root string) tasks.Task { return file.Tree{Path: root + "/home", Entries: numbered("", 8, 0)} },
+			"tree": func(root string) tasks.Task {
+				return inBatches{file.Tree{Path: root + "/home", Entries: numbered("", 8, 0)}}
+			},
 			"link": func(root string) tasks.Task {
 				return file.Link{Path: root + "/home/f", Target: "new", Force: true}
 			},

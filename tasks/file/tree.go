@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/text/newfile"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // Tree ensures that a directory contains the given files, directories and
@@ -18,6 +19,9 @@ import (
 // type, or vice versa: Plan returns a [KindError]. That includes links to
 // directories, so the tree cannot lead elsewhere. Path itself may be such a
 // link, as for [Directory].
+//
+// A run creates many new entries together. It cannot do that for a task of your
+// own that wraps a tree, which is therefore much slower.
 type Tree struct {
 	Path    string      // absolute; its parent must exist
 	Entries []Entry     // in any order; parent directories may be omitted
@@ -28,6 +32,8 @@ type Tree struct {
 	// are removed, never followed. Anything mounted in the directory is kept,
 	// and fails the task.
 	Purge bool
+
+	isRelease bool `definition:"-" digest:"-"` // see filetree.AsRelease
 }
 
 var (
@@ -55,9 +61,10 @@ func (t Tree) Validate() error {
 
 func (t Tree) String() string { return "tree " + t.Path }
 
-// Plan compares every entry as [Content], [Directory] and [Link] do. The script
-// of one step may also create the new entries of later steps.
-func (t Tree) Plan(got string) (c tasks.Change, err error) {
+// Plan compares every entry as [Content], [Directory] and [Link] do.
+func (t Tree) Plan(got string) (tasks.Change, error) { return t.planAll(got, false) }
+
+func (t Tree) planAll(got string, inBatches bool) (c tasks.Change, err error) {
 	if err := t.Validate(); err != nil {
 		return c, err
 	}
@@ -82,7 +89,10 @@ func (t Tree) Plan(got string) (c tasks.Change, err error) {
 	if err != nil {
 		return tasks.Change{}, err
 	}
-	batched := t.batchScripts(was.missing(entries))
+	var batched map[string]sh.Script
+	if inBatches {
+		batched = t.batchScripts(was.missing(entries))
+	}
 	for _, e := range entries {
 		steps, err := t.plan(e, was.of(e))
 		if err != nil {

@@ -14,12 +14,18 @@ import (
 	"github.com/aymanbagabas/go-udiff"
 
 	"github.com/hrun-dev/hrun/internal/dev/testenv"
+	"github.com/hrun-dev/hrun/internal/hosttask/filetree"
 	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
+
+// inBatches is a tree as a run plans it.
+type inBatches struct{ file.Tree }
+
+func (b inBatches) Plan(got string) (tasks.Change, error) { return filetree.Plan(b.Tree, got) }
 
 // numbered returns files in a directory, whose bodies have about that many bytes.
 func numbered(dir string, count, size int) (entries []file.Entry) {
@@ -127,7 +133,7 @@ func TestBatchGivesWhatSingleTasksWould(t *testing.T) {
 					return file.Tree{Path: path, Mode: 0o755 | fs.ModeSetgid, Owner: c.owner, Entries: unusual()}
 				}
 				batched, single := tree("batched"), tree("single")
-				change, r := h.Apply(batched)
+				change, r := h.Apply(inBatches{batched})
 				must(t, r.Err())
 				if scripts := len(working(change)); scripts > 4 {
 					t.Errorf("%d scripts, want at most those of a batch, the tree and the two locked directories", scripts)
@@ -149,7 +155,7 @@ func TestBatchGivesWhatSingleTasksWould(t *testing.T) {
 func TestBatchesConform(t *testing.T) {
 	tree := func(entries ...[]file.Entry) func(string) tasks.Task {
 		return func(root string) tasks.Task {
-			return file.Tree{Path: root + "/d", Entries: slices.Concat(entries...), Purge: true}
+			return inBatches{file.Tree{Path: root + "/d", Entries: slices.Concat(entries...), Purge: true}}
 		}
 	}
 	taskstest.ConformInTurn(t,
@@ -171,7 +177,7 @@ func TestLargeTreeHasFewScriptsOfBoundedSize(t *testing.T) {
 	}
 	entries = append(entries, numbered(strings.Repeat("long", 50), 1000, 0)...)
 	entries = append(entries, numbered("", 3000, 0)...)
-	c, err := file.Tree{Path: "/srv/app", Entries: entries}.Plan("absent\n")
+	c, err := filetree.Plan(file.Tree{Path: "/srv/app", Entries: entries}, "absent\n")
 	must(t, err)
 	scripts := working(c)
 	if len(scripts) > 25 {
@@ -200,7 +206,7 @@ func TestFailedBatchCreatesNothing(t *testing.T) {
 			t.Run(kind+"/"+command, func(t *testing.T) {
 				h := taskstest.NewHost(t, kind, map[string]string{command: c.script})
 				must(t, os.Chmod(h.Root, 0o755))
-				unchanged(t, h, planOf(t, h, file.Tree{Path: h.Root, Entries: unusual()}).Script(), c.reason)
+				unchanged(t, h, planOf(t, h, inBatches{file.Tree{Path: h.Root, Entries: unusual()}}).Script(), c.reason)
 			})
 		}
 	}
@@ -208,7 +214,7 @@ func TestFailedBatchCreatesNothing(t *testing.T) {
 
 func TestBatchOnAFullDisk(t *testing.T) {
 	each(t, func(t *testing.T, h *taskstest.Host) {
-		r := onTmpfs(t, h, "size=16k", "chmod 755 \"$ROOT/d\"", file.Tree{Path: h.Root + "/d", Entries: numbered("sub", 10, 4000)})
+		r := onTmpfs(t, h, "size=16k", "chmod 755 \"$ROOT/d\"", inBatches{file.Tree{Path: h.Root + "/d", Entries: numbered("sub", 10, 4000)}})
 		if r.Status != 1 || r.Stdout != "f\nold\n" || !strings.Contains(r.Stderr, "No space left on device") {
 			t.Errorf("exited with %d, left %q, said %q", r.Status, r.Stdout, r.Stderr)
 		}
@@ -219,7 +225,7 @@ func TestBatchIsSyncedBeforeItAppears(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
 		t.Run(kind, func(t *testing.T) {
 			h := taskstest.NewHost(t, kind, map[string]string{"sync": `echo "$* | $(ls "$ROOT/d")" >>"$ROOT/log"`})
-			_, r := h.Apply(file.Tree{Path: h.Root + "/d", Entries: numbered("a", 7, 0)})
+			_, r := h.Apply(inBatches{file.Tree{Path: h.Root + "/d", Entries: numbered("a", 7, 0)}})
 			log, err := os.ReadFile(h.Root + "/log")
 			must(t, r.Err(), err)
 			if want := "-d ./a/f0 ./a/f1 ./a/f2 ./a/f3 ./a/f4 ./a/f5 ./a/f6 ./a | \n-d .. | a\n"; string(log) != want {
@@ -230,10 +236,10 @@ func TestBatchIsSyncedBeforeItAppears(t *testing.T) {
 }
 
 // killBatch leaves what SIGKILL would after the tree's entries are staged, and returns the staging directory.
-func killBatch(t *testing.T, kind string) (h *taskstest.Host, tree file.Tree, staged string) {
+func killBatch(t *testing.T, kind string) (h *taskstest.Host, tree inBatches, staged string) {
 	t.Helper()
 	h = taskstest.NewHost(t, kind, map[string]string{"sync": `[ -e "$ROOT/killed" ] || { : >"$ROOT/killed"; kill -KILL 0; }`})
-	tree = file.Tree{Path: h.Root + "/d", Entries: numbered("a/b", 8, 0), Purge: true}
+	tree = inBatches{file.Tree{Path: h.Root + "/d", Entries: numbered("a/b", 8, 0), Purge: true}}
 	mkdir(t, h.Root+"/state")
 	write("apply", `hrun_state=$ROOT/state`+"\n"+string(planOf(t, h, tree).Script()), 0o600)(t, h.Root)
 	h.Run(`/usr/bin/setsid --wait sh "$ROOT/apply"; :`)

@@ -1,18 +1,30 @@
 package file
 
-import "path"
+import (
+	"path"
 
-// treeModel is the model of a [Tree]. Its methods tell the host record what a change writes.
+	"github.com/hrun-dev/hrun/tasks"
+)
+
+// treeModel is the model of a [Tree]. Its own methods are for package filetree and the host record.
 type treeModel struct {
 	model
 	tree Tree
 }
 
-// Top returns the tree's directory, and whether a change creates it.
-func (m treeModel) Top(got string) (dir string, isNew bool) {
-	root, err := parse(m.tree.Path, got)
-	return m.tree.Path, err == nil && root.kind == "absent"
+// PlanInBatches is like [Tree.Plan], but the first step of each [batch] does the work of all.
+func (m treeModel) PlanInBatches(got string) (tasks.Change, error) { return m.tree.planAll(got, true) }
+
+// AsRelease returns the tree with the mark that [treeModel.IsRelease] reports.
+func (m treeModel) AsRelease() Tree {
+	m.tree.isRelease = true
+	return m.tree
 }
+
+func (m treeModel) IsRelease() bool { return m.tree.isRelease }
+
+// Top returns the tree's directory.
+func (m treeModel) Top() string { return m.tree.Path }
 
 // Digests returns all entries, by relative name. Only a file has a digest.
 func (m treeModel) Digests() map[string]string {

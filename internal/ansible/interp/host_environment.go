@@ -8,6 +8,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	effects "github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/hosttask/filetree"
 	"github.com/hrun-dev/hrun/internal/hosttask/login"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/text/wordscan"
@@ -92,7 +93,7 @@ func (e inEnvironment) Probe() sh.Script {
 }
 
 func (e inEnvironment) Plan(got string) (tasks.Change, error) {
-	c, err := e.Task.Plan(got)
+	c, err := filetree.Plan(e.Task, got)
 	c.Steps = extend(nil, c.Steps...)
 	exports := login.Complete(e.exports)
 	for i := range c.Steps {

@@ -96,8 +96,7 @@ printf '%s\n' "$decision" | {
 			needed=$((needed + ${size%%:*} / 1024 + 5)) # KiB, with a block to spare
 		fi
 	done
-	set -- $(df -Pk . | tail -n 1)
-	[ $needed = 0 ] || [ $((needed + ` + sh.Script(strconv.Itoa(hostrecord.LeastFree>>10)) + `)) -le "${4:-0}" ] || echo full
+` + hostrecord.ReadFree + `	[ $needed = 0 ] || [ $((needed + ` + sh.Script(strconv.Itoa(hostrecord.LeastFree>>10)) + `)) -le "$_rec_x" ] || echo full
 }`
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/hosttask/filetree"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
@@ -62,7 +63,7 @@ func (it *item) planFrom(output string) (p plan) {
 	p.item = it
 	p.from = output
 	defer fault.Recover(&p.err)
-	p.change, p.err = it.task.Plan(output)
+	p.change, p.err = filetree.Plan(it.task, output)
 	if p.err != nil {
 		return p
 	}

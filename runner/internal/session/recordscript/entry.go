@@ -47,7 +47,15 @@ func (e *Entry) Before() sh.Script {
 		follow = "n"
 	}
 	for _, name := range e.Paths[:len(e.Paths)-len(e.linked)] {
-		lines = append(lines, sh.Cmd("_rec_do", "_rec_path", follow, tidy(name), path.Clean(name)))
+		if !e.created.paths[name] {
+			lines = append(lines, sh.Cmd("_rec_do", "_rec_path", follow, tidy(name), path.Clean(name)))
+		}
+		if name == e.created.top {
+			lines = append(lines, "_rec_base=$_rec_at")
+		}
+	}
+	if len(e.created.paths) > 0 {
+		lines = append(lines, e.created.record())
 	}
 	for _, name := range e.Trees {
 		lines = append(lines, "_rec_members="+sh.Word(e.membersBelow(name)))

@@ -46,7 +46,7 @@ func Functions() string {
 		maxChangeBytes, maxRunBytes, maxTreePaths, maxPaths, maxDigestBytes, hostrecord.LeastFree>>10, leastFreeToCopy>>10, leastFreeInodes)
 }
 
-const source = basics + opening + reading + temporaries + locating + keeping + leaving
+const source = basics + opening + reading + temporaries + locating + creating + keeping + leaving
 
 // basics defines these functions:
 //
@@ -84,14 +84,8 @@ _rec_watch() { _rec_n=$((_rec_n + 1)); eval "_rec_p$_rec_n=\$1 _rec_c$_rec_n=\$_
 //
 // A limit on the size of files would kill the shell itself once the log has reached it.
 const opening = `_rec_free() {
-  _rec_x= _rec_y=$_rec_inodes
-  set -- $(exec stat -f -c '%a %S %c %d' .)
-  case $#:$1$2$3$4 in
-    4:*[!0-9]* | [!4]*) set -- $(df -Pk . | tail -n 1); _rec_x=${4-} ;;
-    *) _rec_x=$(($1 * $2 / 1024)); [ "$3" = 0 ] || _rec_y=$4 ;;
-  esac
-  case $_rec_x in '' | *[!0-9]*) _rec_x=0 ;; esac
-}
+  _rec_y=$_rec_inodes
+` + string(hostrecord.ReadFree) + `}
 _rec_find() {
   [ "$hrun_state" = "$_disk" ] && [ -z "${hrun_stateless-}" ] || { echo 'the state directory is full or read-only'; exit 1; }
   [ "$(ulimit -f)" = unlimited ] || { echo 'the account has a limit on the size of files'; exit 1; }
@@ -201,7 +195,7 @@ _rec_state() {
 //	_rec_locate PATH       sets _rec_at to the path without links above it, and records its missing parents
 //	_rec_list N            watches all below the last path, or fails and sets _rec_x to the reason
 //	_rec_tree              records those; of a directory that the run has created and now removes, it copies only older files
-//	_rec_path KIND PATH    KIND has "t" for a tree, and "f" if a link there is followed
+//	_rec_path KIND PATH    KIND has "t" for a tree, and "f" if a link there is followed; _rec_at is empty if that fails
 //	_rec_entries NAME...   records the entries that the last tree does not have yet
 //	_rec_named PATH        has it read after the change, which names it but has no entry for it
 //	_rec_files DIR (CHANGE BASE NAME)...   for the files of a series
@@ -274,6 +268,7 @@ _rec_path() {
     _rec_escape "$3"
     _rec_print 'before\t%s\t-\t-\t-\t-\t-\t-\t-\t-\t%s\t-\t.\n' "$_rec_c" "$_rec_e"
     _rec_lose 'it cannot be read' "$3"
+    _rec_at=
     return 0
   fi
   if [ $_rec_how = r ] && _rec_temporary "$3"; then

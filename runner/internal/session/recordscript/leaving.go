@@ -34,9 +34,12 @@ _rec_after() {
 }
 _rec_flush() {
   _rec_named_randomly
+  [ -z "$_rec_new" ] || _rec_do _rec_after_new "${1-}"
   [ $_rec_n = 0 ] || _rec_do _rec_after "${1-}"
-  _rec_total=$((_rec_total + _rec_n)) _rec_n=0 _rec_trees=
+  _rec_forget
+  _rec_new=
 }
+_rec_forget() { _rec_total=$((_rec_total + _rec_n)) _rec_n=0 _rec_trees=; }
 _rec_close() { _rec_print 'end\t.\n'; echo >>"$_rec_dir/ends"; }
 _rec_end() {
   _rec_flush

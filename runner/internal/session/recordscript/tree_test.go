@@ -2,14 +2,21 @@ package recordscript_test
 
 import (
 	"fmt"
+	"io/fs"
 	"maps"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
+	"github.com/hrun-dev/hrun/internal/hosttask/filetree"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/undo"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/session/recordscript"
+	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 func (l *lab) tree(entries ...file.Entry) work {
@@ -58,37 +65,107 @@ func TestUndoOfANewTreeSparesTheFileOfAnotherProgram(t *testing.T) {
 	l.sh(`[ "$(ls site)" = data ]`)
 }
 
-// emptyFiles are more than the record has of one tree.
-func emptyFiles() []file.Entry {
+// manyFiles are more than the host can list in one tree.
+func manyFiles() []file.Entry {
 	entries := make([]file.Entry, 2001)
 	for i := range entries {
-		entries[i].Name = fmt.Sprint(i)
+		entries[i] = file.Entry{Name: fmt.Sprintf("%d/%d", i%7, i), Body: fmt.Sprint(i)}
 	}
 	return entries
 }
 
-func TestNewTreeBeyondTheLimit(t *testing.T) {
+func TestManyNewEntriesAreRecorded(t *testing.T) {
 	t.Parallel()
-	l := newLab(t)
-	entries := emptyFiles()
-	l.apply(l.tree(entries...))
-	l.sh(`[ "$(grep -c ^before "$record"/0*/log)" = 1 ] && grep -q '^lost.*more than 2000 paths' "$record"/0*/log`)
-
-	before := l.snapshot()
-	entries[7].Body = "a small change can still be undone"
-	l.apply(l.tree(entries...))
-	l.mustUndoTo(before)
+	for name, setup := range map[string]string{"in a new directory": ":", "beside a replaced file": "mkdir site; echo old >site/config"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			l := newLab(t)
+			l.sh(setup)
+			before := l.snapshot()
+			l.apply(l.tree(append(manyFiles(), file.Entry{Name: "config", Body: "new"})...))
+			l.mustDescribe(before, true)
+			if c := l.lastLog().Changes[0]; c.Irreversible != "" {
+				t.Errorf("%q is not reversible", c.Irreversible)
+			}
+		})
+	}
 }
 
-func TestReplacedFileIsRestoredDespiteManyNewOnes(t *testing.T) {
+func TestUndoLeavesALargeRelease(t *testing.T) {
 	t.Parallel()
 	l := newLab(t)
-	l.sh(`mkdir site; echo old >site/config`)
-	l.apply(l.tree(append(emptyFiles(), file.Entry{Name: "config", Body: "new"})...))
+	l.sh(`echo old >current`)
+	l.apply(work(func(h *recipes.Host) {
+		h.Do(filetree.AsRelease(file.Tree{Path: l.path("site"), Entries: manyFiles()}), file.Content{Path: l.path("current"), Body: "new"})
+	}))
 	warnings, err := l.undo(undo.Recipe{})
 	must(t, err)
 	if !strings.Contains(fmt.Sprint(warnings), hostrecord.UnknownFiles) {
 		t.Errorf("the warnings are %q, want one for the new files", warnings)
 	}
-	l.sh(`grep -x old site/config && [ -e site/2000 ]`)
+	l.sh(`grep -x old current && [ -e site/0/0 ]`)
+}
+
+func TestNewEntriesWithUnusualNamesBehindALink(t *testing.T) {
+	t.Parallel()
+	for name, prepare := range map[string]func(*lab){"dash": func(*lab) {}, "busybox": (*lab).onlyBusyBox} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			l := newLab(t)
+			prepare(l)
+			l.sh(`umask 022; mkdir real; ln -s real site; echo theirs >real/other`)
+			before := l.snapshot()
+			l.apply(l.tree(
+				file.Entry{Name: "*", Body: "1"}, file.Entry{Name: " a\tb/c\\d 'e' ", Body: "2"}, file.Entry{Name: "-n/$x"},
+				file.Entry{Name: "link", Mode: fs.ModeSymlink, Target: "other"},
+			))
+			l.mustDescribe(before, true)
+			if _, found := l.record().Path(l.path("site/-n/$x")); !found {
+				t.Error("the record does not know an entry by the task's name for it")
+			}
+			l.mustUndoTo(before)
+		})
+	}
+}
+
+// stamping is a tree with a further step, which writes to an entry that is in sync.
+type stamping struct{ file.Tree }
+
+func (s stamping) Plan(got string) (tasks.Change, error) {
+	c, err := s.Tree.Plan(got)
+	if slices.ContainsFunc(c.Steps, func(step tasks.Step) bool { return step.Operation() == tasks.Create }) {
+		c.Differ("stamp", "old", "new", sh.Cmd("touch", "-d", "@1000", s.Path+"/same"))
+	}
+	return c, err
+}
+
+func (s stamping) Effects(got string) tasks.Effects {
+	e := s.Tree.Effects(got)
+	e.Reads = append(e.Reads, tasks.Path.Of("/etc/hostname")...)
+	return e
+}
+
+func TestAllEntriesOfAWrappedTreeAreRecorded(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	l.sh(`umask 022; mkdir site; : >site/same`)
+	l.apply(work(func(h *recipes.Host) {
+		h.Do(stamping{file.Tree{Path: l.path("site"), Entries: []file.Entry{{Name: "same"}, {Name: "new"}}}})
+	}))
+	l.sh(`grep -q '^before.*site/same' "$record"/0*/log`)
+}
+
+func TestNewEntriesBeyondTheLimitOfARunAreLeftOut(t *testing.T) {
+	t.Parallel()
+	tree := file.Tree{Path: "/srv/site", Entries: make([]file.Entry, 20_001)}
+	for i := range tree.Entries {
+		tree.Entries[i].Name = fmt.Sprint(i)
+	}
+	const got = "absent\n"
+	change, err := tree.Plan(got)
+	must(t, err)
+	w := recordscript.Describe(recordscript.Plan{Step: &program.Step{}, Task: tree, Got: got, Change: change, Effects: tree.Effects(got), Counts: true})
+	if !slices.Equal(w.Paths, []string{tree.Path}) || w.Irreversible != hostrecord.UnknownFiles {
+		t.Errorf("%d paths, and %q is not reversible", len(w.Paths), w.Irreversible)
+	}
 }

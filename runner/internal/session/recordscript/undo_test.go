@@ -194,7 +194,7 @@ func TestUndoReplacesOnlyWhatItHasKept(t *testing.T) {
 	l := newLab(t)
 	l.apply(l.playbook(`  tasks: [{copy: {dest: "{{ dir }}/db", content: new}}]`))
 	l.sh(`truncate -s 65M db`)
-	l.prelude = `df() { echo disk 1 1 70000; }`
+	l.prelude = `stat() { if [ "$1" = -f ]; then echo 70000 1024 0 0; else command stat "$@"; fi; }`
 	l.mustRefuse(undo.Recipe{Force: true}, "no room")
 	l.prelude = `cp() { false; }`
 	l.mustRefuse(undo.Recipe{Force: true}, "a file cannot be copied")

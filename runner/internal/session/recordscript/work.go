@@ -29,6 +29,7 @@ type Work struct {
 	named     []effect.Resource // its trees, and the paths that wide work declares or mentions
 	members   []string          // see [effect.WithMembers]
 	entries   []string          // that it writes in its tree, relative to that
+	created   newEntries        // of a tree that declares each of its entries
 	linked    []string          // the paths that a new link leads to, of which it sets only attributes
 	random    string            // a path that it declares, with a [randomPart]
 	checksOut bool              // its trees are those of git

@@ -1,0 +1,45 @@
+// Package filetree gives hrun the shortcuts for a large [file.Tree].
+//
+// They hold only if the tree's own steps run, and all of them. A task that wraps a tree may drop, alter or
+// add some, so it gets none.
+package filetree
+
+import (
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/file"
+)
+
+// model is the [effect.Model] of a tree.
+type model interface {
+	PlanInBatches(got string) (tasks.Change, error)
+	AsRelease() file.Tree
+}
+
+func modelOf(tree tasks.Task) model {
+	m, _ := effect.ModelOf(tree.(tasks.Declarer).Effects(""))
+	return m.(model)
+}
+
+// Plan plans any task, for a caller that runs all the steps in order. If the task is a tree, the script of
+// one step may also create the new entries of later ones.
+func Plan(t tasks.Task, got string) (tasks.Change, error) {
+	if !Is(t) {
+		return t.Plan(got)
+	}
+	return modelOf(t).PlanInBatches(got)
+}
+
+// AsRelease marks a tree as one of a series, each of which a later run removes whole. If it has more entries
+// than the host record can follow in such a removal, the record leaves them out. It would otherwise keep them
+// forever, and an undo would remove them one by one before it restarts anything.
+func AsRelease(tree file.Tree) file.Tree { return modelOf(tree).AsRelease() }
+
+// Is reports whether a task is a tree itself.
+func Is(t tasks.Task) bool {
+	switch t.(type) {
+	case file.Tree, *file.Tree:
+		return true
+	}
+	return false
+}
