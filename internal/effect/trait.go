@@ -44,6 +44,10 @@ const (
 
 	// NoDirectory says that the task never changes an existing directory, wherever its path leads.
 	NoDirectory
+
+	// Disposable is for a task that fills a directory, which is the first [Path] that it alters, with too many
+	// entries for the host record. A later run removes that whole.
+	Disposable
 )
 
 // With returns the effects with further traits.

@@ -41,6 +41,10 @@ func (s *summary) add(l Log) {
 	for _, c := range l.Changes {
 		for _, e := range c.Entries {
 			s.paths[e.Path] = attribute(s.paths[e.Path].after(e, l.Undoes != ""), c)
+			for _, below := range s.removedWith(e) {
+				below.Left = e.After
+				s.paths[below.Path] = attribute(below, c)
+			}
 		}
 		for _, u := range c.Units {
 			latest := attribute(s.units[u.Name], c)
@@ -55,6 +59,19 @@ func (s *summary) add(l Log) {
 			s.paths[name] = latest
 		}
 	}
+}
+
+// removedWith returns the paths that have gone with a directory whose entries the log lacks.
+func (s *summary) removedWith(dir Entry) (below []Latest) {
+	if dir.Lost == "" || dir.Before.Type != Directory || dir.After.Type != Absent {
+		return nil
+	}
+	for name, l := range s.paths {
+		if strings.HasPrefix(name, dir.Path+"/") && l.Left.Type != Absent {
+			below = append(below, l)
+		}
+	}
+	return below
 }
 
 // after returns what is known of a path after one more entry. What an undo puts back is as old as it was.

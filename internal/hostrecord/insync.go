@@ -4,6 +4,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 
@@ -59,12 +60,23 @@ func (r *Record) readInSync(text string) {
 }
 
 // InSync returns what was at a path when an apply found it in sync. It returns false if nothing was, or if hrun
-// has changed the path. The name is the task's, so it may have links above it.
+// has changed or removed the path. The name is the task's, so it may have links above it.
 func (r *Record) InSync(name string) (latest Latest, found bool) {
 	s := r.inSync[name]
 	_, isChanged := r.Path(name)
 	latest = Latest{Run: s.run, Time: s.run.Time, Path: name, Left: parseStates(s.lines)[name]}
-	return latest, latest.Left.Exists() && !isChanged
+	return latest, latest.Left.Exists() && !isChanged && !r.isRemoved(name, s)
+}
+
+// isRemoved reports whether hrun has removed a path, or a directory above it, since it was found in sync.
+func (r *Record) isRemoved(name string, s sighted) bool {
+	for ; name != path.Dir(name); name = path.Dir(name) {
+		latest, _ := r.Path(name)
+		if latest.Left.Type == Absent && !latest.Time.Before(s.run.Time) {
+			return true
+		}
+	}
+	return false
 }
 
 // survives reports whether a change leaves the edit of a path that was only found in sync. A new mode does not
@@ -89,6 +101,7 @@ type Findings struct {
 // later edit shows. It follows [Create], and is empty if the record is up to date.
 func (r *Record) NoteInSync(by Run, found Findings, mask func(string) string) sh.Script {
 	current := maps.Clone(r.inSync)
+	maps.DeleteFunc(current, r.isRemoved)
 	for _, name := range found.Changed {
 		delete(current, name)
 	}

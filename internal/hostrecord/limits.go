@@ -11,6 +11,7 @@ import (
 const (
 	MaxAge       = 30 * 24 * time.Hour
 	MaxRuns      = 100
+	MaxTreePaths = 2000      // below a directory that a change declares as a whole
 	LeastFree    = 16 << 20  // bytes that its disk must have left
 	maxLogBytes  = 4 << 20   // of the logs of earlier runs
 	maxCopyBytes = 256 << 20 // of the copies of earlier runs

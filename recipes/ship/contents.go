@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/hosttask/filetree"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes/secrets"
@@ -146,7 +147,11 @@ func (c contents) tasks(dir string) []tasks.Task {
 		task := file.Upload{Path: dir + "/" + name, Source: e.source, Mode: e.mode, Owner: root}
 		uploads = append(uploads, upload{fileTask: task, Digest: e.source.File.SHA256})
 	}
-	return append([]tasks.Task{filetree.AsRelease(tree)}, uploads...)
+	if len(tree.Entries) > hostrecord.MaxTreePaths {
+		// An undo would remove them one by one before it restarts the service.
+		tree = filetree.Disposable(tree)
+	}
+	return append([]tasks.Task{tree}, uploads...)
 }
 
 // upload is a [file.Upload] that a saved plan knows only by its content. The plan may be applied by

@@ -78,7 +78,11 @@ func (t Tree) Effects(got string) tasks.Effects {
 		}
 	}
 	m := model{v, t.change}
-	return creating(got, effect.WithModel(m.effects(), treeModel{m, t}))
+	e := effect.WithModel(m.effects(), treeModel{m, t})
+	if t.disposable {
+		e = effect.With(e, effect.Disposable)
+	}
+	return creating(got, e)
 }
 
 // creating makes a task wait for planned packages if its directory is absent, because they

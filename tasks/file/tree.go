@@ -33,7 +33,7 @@ type Tree struct {
 	// and fails the task.
 	Purge bool
 
-	isRelease bool `definition:"-" digest:"-"` // see filetree.AsRelease
+	disposable bool `definition:"-" digest:"-"` // see filetree.Disposable
 }
 
 var (

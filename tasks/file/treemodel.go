@@ -15,13 +15,11 @@ type treeModel struct {
 // PlanInBatches is like [Tree.Plan], but the first step of each [batch] does the work of all.
 func (m treeModel) PlanInBatches(got string) (tasks.Change, error) { return m.tree.planAll(got, true) }
 
-// AsRelease returns the tree with the mark that [treeModel.IsRelease] reports.
-func (m treeModel) AsRelease() Tree {
-	m.tree.isRelease = true
+// Disposable returns the tree with the trait of that name.
+func (m treeModel) Disposable() Tree {
+	m.tree.disposable = true
 	return m.tree
 }
-
-func (m treeModel) IsRelease() bool { return m.tree.isRelease }
 
 // Top returns the tree's directory.
 func (m treeModel) Top() string { return m.tree.Path }

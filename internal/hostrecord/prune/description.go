@@ -144,6 +144,9 @@ func (d *Description) Add(w Work, by Maker) {
 func effectsOf(w Work) (e effect.Effects, ok bool) {
 	defer func() { ok = recover() == nil }()
 	e, _ = effect.Of(w.Task, w.Got)
+	if effect.Has(e, effect.Disposable) {
+		e.Alters = e.Alters[:1]
+	}
 	return e, true
 }
 

@@ -13,7 +13,7 @@ import (
 // model is the [effect.Model] of a tree.
 type model interface {
 	PlanInBatches(got string) (tasks.Change, error)
-	AsRelease() file.Tree
+	Disposable() file.Tree
 }
 
 func modelOf(tree tasks.Task) model {
@@ -30,10 +30,8 @@ func Plan(t tasks.Task, got string) (tasks.Change, error) {
 	return modelOf(t).PlanInBatches(got)
 }
 
-// AsRelease marks a tree as one of a series, each of which a later run removes whole. If it has more entries
-// than the host record can follow in such a removal, the record leaves them out. It would otherwise keep them
-// forever, and an undo would remove them one by one before it restarts anything.
-func AsRelease(tree file.Tree) file.Tree { return modelOf(tree).AsRelease() }
+// Disposable returns the tree with the trait [effect.Disposable].
+func Disposable(tree file.Tree) file.Tree { return modelOf(tree).Disposable() }
 
 // Is reports whether a task is a tree itself.
 func Is(t tasks.Task) bool {

@@ -10,8 +10,8 @@ import (
 const (
 	maxChangeBytes = 64 << 20  // of the copies of one change, and of a file that gets a digest
 	maxRunBytes    = 256 << 20 // of all its copies
-	maxTreePaths   = 2000      // below one directory
-	maxPaths       = 20_000    // of one shell
+	maxTreePaths   = hostrecord.MaxTreePaths
+	maxPaths       = 20_000 // of one shell
 
 	// Files over 1 MiB get digests only up to this many bytes, before a change and again after it. Reading
 	// all of a large tree would exceed the time that the host has for its record.

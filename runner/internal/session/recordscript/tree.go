@@ -15,7 +15,6 @@ import (
 // A treeModel is the [effect.Model] of a task that may write several entries of one directory.
 type treeModel interface {
 	Top() string
-	IsRelease() bool                                      // see [filetree.AsRelease]
 	Digests() map[string]string                           // of all entries, by relative name
 	Compare(got string) (inSync, missing map[string]bool) // by absolute path
 }
@@ -41,7 +40,7 @@ func (w *Work) addTree(p Plan) {
 	if filetree.Is(p.Task) { // a wrapper may write to any entry
 		w.Paths = slices.DeleteFunc(w.Paths, func(name string) bool { return inSync[name] })
 	}
-	if len(missing) > maxPaths || m.IsRelease() && len(missing) > maxTreePaths {
+	if len(missing) > maxPaths || len(missing) > 0 && effect.Has(p.Effects, effect.Disposable) {
 		// What it replaces, and the rest of the run, are still recorded.
 		w.Paths = slices.DeleteFunc(w.Paths, func(name string) bool { return missing[name] })
 		w.Irreversible = cmp.Or(w.Irreversible, hostrecord.UnknownFiles)

@@ -91,12 +91,12 @@ func TestManyNewEntriesAreRecorded(t *testing.T) {
 	}
 }
 
-func TestUndoLeavesALargeRelease(t *testing.T) {
+func TestUndoLeavesADisposableTree(t *testing.T) {
 	t.Parallel()
 	l := newLab(t)
 	l.sh(`echo old >current`)
 	l.apply(work(func(h *recipes.Host) {
-		h.Do(filetree.AsRelease(file.Tree{Path: l.path("site"), Entries: manyFiles()}), file.Content{Path: l.path("current"), Body: "new"})
+		h.Do(filetree.Disposable(file.Tree{Path: l.path("site"), Entries: manyFiles()}), file.Content{Path: l.path("current"), Body: "new"})
 	}))
 	warnings, err := l.undo(undo.Recipe{})
 	must(t, err)
