@@ -8,6 +8,8 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/recipestest"
 	"github.com/hrun-dev/hrun/tasks/condition"
@@ -169,6 +171,20 @@ func TestDirectoryWithALargeFile(t *testing.T) {
 	}
 	if nameOn(t, "", s) == nameOn(t, "", with("ba")) {
 		t.Error("the name does not depend on the large file")
+	}
+}
+
+func TestOnlyALargeReleaseIsLeftOutOfTheRecord(t *testing.T) {
+	for count, want := range map[int]bool{hostrecord.MaxTreePaths: false, hostrecord.MaxTreePaths + 1: true} {
+		s := app(func(s *Service) {
+			for i := range count - len(s.Files) {
+				s.Files[fmt.Sprint(i)] = ""
+			}
+		})
+		tree := tasksOf[file.Tree](t, "", s)[0]
+		if got := effect.Has(tree.Effects(""), effect.Disposable); got != want {
+			t.Errorf("with %d files, left out is %t", count, got)
+		}
 	}
 }
 
