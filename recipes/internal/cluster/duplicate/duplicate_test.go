@@ -113,6 +113,7 @@ func TestWithHAProxy(t *testing.T) {
 func TestOtherPathsOfTheConfiguration(t *testing.T) {
 	const prepare = `managed :80; mkdir /run/jail /run/own; cp /etc/haproxy/haproxy.cfg /run/own
 second() { haproxy -q -D "$@"; }
+jail() { sed -i '1a chroot /run/jail' "$1/haproxy.cfg"; }
 `
 	for started, want := range map[sh.Script]string{
 		"second -f /etc//haproxy/./haproxy.cfg":                         "fails",
@@ -122,8 +123,15 @@ second() { haproxy -q -D "$@"; }
 		"second -f haproxy.cfg -C /etc/haproxy":                         "fails",
 		"env -C /etc/haproxy haproxy -q -D -f haproxy.cfg":              "fails",
 
-		"sed -i '1a chroot /run/jail' /etc/haproxy/haproxy.cfg; second -f /etc/haproxy/haproxy.cfg": "fails",
-		"cd /run/own; sed -i '1a chroot /run/jail' haproxy.cfg; second -f haproxy.cfg":              "warns",
+		"jail /etc/haproxy; second -f /etc/haproxy/haproxy.cfg":                           "fails",
+		"jail /etc/haproxy; cd /etc/haproxy; second -f haproxy.cfg":                       "fails",
+		"jail /etc/haproxy; cd /etc; second -C haproxy -f haproxy.cfg":                    "fails",
+		"jail /etc/haproxy; env -i $(which haproxy) -q -D -C /etc/haproxy -f haproxy.cfg": "fails",
+		"jail /run/own; cd /run/own; second -f haproxy.cfg":                               "warns",
+		"jail /run/own; cd /etc/haproxy; second -C /run/own -f haproxy.cfg":               "warns",
+
+		// As with sudo, nothing tells where it was started. It has one address of the managed port.
+		"jail /etc/haproxy; cd /etc/haproxy; sed -i 's/:80/127.0.0.2:80/' haproxy.cfg; env -u PWD haproxy -q -D -f haproxy.cfg": "warns",
 
 		"cd /run/own; second -f haproxy.cfg":                 "warns",
 		"cd /etc/haproxy; second -f haproxy.cfg -C /run/own": "warns",

@@ -15,6 +15,8 @@ type instance struct {
 	inPIDFile  bool
 	usesConfig bool // its arguments name the managed configuration
 	sockets    []socket
+
+	mayUseConfig bool // they have a relative path, from a directory that is not known
 }
 
 // rank is highest for the managed instance, and 0 for one that cannot be it. The PID file counts least, since a
@@ -82,10 +84,10 @@ func (c Check) socketsOf(managed *instance) (sockets []socket) {
 }
 
 // competes reports whether one of the instance's sockets takes clients from the managed ones. A wildcard beside a
-// single address is a way to run two on purpose, unless both have the same configuration file.
+// single address is a way to run two on purpose, unless both may have the same configuration file.
 func (i instance) competes(s socket, managed []socket) bool {
 	return slices.ContainsFunc(managed, func(m socket) bool {
 		overlap := m.covers(s) || s.covers(m)
-		return overlap && (i.usesConfig || m.isWildcard() == s.isWildcard())
+		return overlap && (i.usesConfig || i.mayUseConfig || m.isWildcard() == s.isWildcard())
 	})
 }

@@ -34,7 +34,7 @@ func parse(printed string) (node, error) {
 		case len(f) >= 2 && f[0] == "master":
 			i := &instance{
 				pid: f[1], inUnit: has("unit"), byAgent: has("agent"), inherited: has("ocf"),
-				inPIDFile: has("pidfile"), usesConfig: has("config"),
+				inPIDFile: has("pidfile"), usesConfig: has("config"), mayUseConfig: has("maybe-config"),
 			}
 			n.instances = append(n.instances, i)
 			byPID[i.pid] = i

@@ -29,18 +29,31 @@ set -- $proxies_masters
 
 // describeInstances has the masters as its arguments.
 //
-// proxies_name_config takes a process ID, and reads its arguments. -f may also name a directory of configuration
-// files. A chroot hides the directory that haproxy was started in, so a relative name then leads nowhere.
-const describeInstances sh.Script = `proxies_name_config() {
-	proxies_option=
+// Its functions take a process ID:
+//
+//	proxies_base     prints the directory of its relative paths, if that is known. A chroot changes the working
+//	                 directory, but the environment or -C may still name that.
+//	proxies_config   reads its arguments, and prints whether it has the managed configuration, or may have. -f may
+//	                 also name a directory of configuration files.
+const describeInstances sh.Script = `proxies_list() { tr '\0' '\n' 2>/dev/null <"/proc/$1/$2"; }
+proxies_base() {
+	if [ "/proc/$1/root" -ef / ]; then echo "/proc/$1/cwd"; return; fi
+	set -- "$(proxies_list "$1" environ | sed -n 's/^PWD=//p')" "$(proxies_list "$1" cmdline | sed -n '/^-C$/{n;p;}' | tail -n 1)"
+	case $2 in /*) printf '%s\n' "$2" ;; *) printf '%s\n' "${1:+$1/$2}" ;; esac
+}
+proxies_config() {
+	proxies_option= proxies_doubt= proxies_dir=$(proxies_base "$1")
 	while IFS= read -r proxies_arg; do
-		case $proxies_arg in /*) proxies_path=$proxies_arg ;; *) proxies_path=/proc/$1/cwd/$proxies_arg ;; esac
-		[ "$proxies_path" != /etc/haproxy/haproxy.cfg ] || return 0
-		[ ! "$proxies_path" -ef /etc/haproxy/haproxy.cfg ] || return 0
-		[ "$proxies_option" != -f ] || [ ! "$proxies_path" -ef /etc/haproxy ] || return 0
+		case $proxies_arg in /*) proxies_path=$proxies_arg ;; *) proxies_path=${proxies_dir:+$proxies_dir/$proxies_arg} ;; esac
+		if [ "$proxies_path" = /etc/haproxy/haproxy.cfg ] || [ "$proxies_path" -ef /etc/haproxy/haproxy.cfg ] ||
+			{ [ "$proxies_option" = -f ] && [ "$proxies_path" -ef /etc/haproxy ]; }; then
+			printf ' config'
+			return
+		fi
+		[ "$proxies_option,$proxies_path" != -f, ] || proxies_doubt=' maybe-config'
 		proxies_option=$proxies_arg
 	done
-	return 1
+	printf %s "$proxies_doubt"
 }
 if [ $# -lt 2 ] && [ -z "$proxies_state" ]; then
 	:
@@ -54,9 +67,9 @@ else
 		[ "$proxies_id" != "$proxies_recorded" ] || printf ' pidfile'
 		! grep -qs '/haproxy[.]service$' "/proc/$proxies_id/cgroup" || printf ' unit'
 		if [ "/proc/$proxies_id/ns/pid" -ef /proc/self/ns/pid ]; then # the paths of a container are its own
-			! tr '\0' '\n' 2>/dev/null <"/proc/$proxies_id/cmdline" | proxies_name_config "$proxies_id" || printf ' config'
+			proxies_list "$proxies_id" cmdline | proxies_config "$proxies_id"
 			! proxies_by_agent "$proxies_id" || printf ' agent'
-			! tr '\0' '\n' 2>/dev/null <"/proc/$proxies_id/environ" | grep -qx OCF_RESOURCE_TYPE=haproxy || printf ' ocf'
+			! proxies_list "$proxies_id" environ | grep -qx OCF_RESOURCE_TYPE=haproxy || printf ' ocf'
 		fi
 		echo
 	done
