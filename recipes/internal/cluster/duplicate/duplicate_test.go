@@ -123,15 +123,13 @@ jail() { sed -i '1a chroot /run/jail' "$1/haproxy.cfg"; }
 		"second -f haproxy.cfg -C /etc/haproxy":                         "fails",
 		"env -C /etc/haproxy haproxy -q -D -f haproxy.cfg":              "fails",
 
-		"jail /etc/haproxy; second -f /etc/haproxy/haproxy.cfg":                           "fails",
-		"jail /etc/haproxy; cd /etc/haproxy; second -f haproxy.cfg":                       "fails",
-		"jail /etc/haproxy; cd /etc; second -C haproxy -f haproxy.cfg":                    "fails",
-		"jail /etc/haproxy; env -i $(which haproxy) -q -D -C /etc/haproxy -f haproxy.cfg": "fails",
-		"jail /run/own; cd /run/own; second -f haproxy.cfg":                               "warns",
-		"jail /run/own; cd /etc/haproxy; second -C /run/own -f haproxy.cfg":               "warns",
+		"jail /etc/haproxy; second -f /etc/haproxy/haproxy.cfg":                        "fails",
+		"jail /etc/haproxy; second -C /etc/haproxy -f haproxy.cfg":                     "fails",
+		"jail /run/own; cd /etc/haproxy; second -C /run/own -f haproxy.cfg":            "warns",
+		"jail /run/own; cd /etc/haproxy; env -C /run/own haproxy -q -D -f haproxy.cfg": "warns",
 
-		// As with sudo, nothing tells where it was started. It has one address of the managed port.
-		"jail /etc/haproxy; cd /etc/haproxy; sed -i 's/:80/127.0.0.2:80/' haproxy.cfg; env -u PWD haproxy -q -D -f haproxy.cfg": "warns",
+		// Nothing tells where it was started, so even one address of the managed port counts.
+		"jail /etc/haproxy; cd /etc/haproxy; sed -i s/:80/127.0.0.2:80/ haproxy.cfg; second -f haproxy.cfg": "warns",
 
 		"cd /run/own; second -f haproxy.cfg":                 "warns",
 		"cd /etc/haproxy; second -f haproxy.cfg -C /run/own": "warns",

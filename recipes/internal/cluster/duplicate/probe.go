@@ -32,14 +32,16 @@ set -- $proxies_masters
 // Its functions take a process ID:
 //
 //	proxies_base     prints the directory of its relative paths, if that is known. A chroot changes the working
-//	                 directory, but the environment or -C may still name that.
+//	                 directory, so only an absolute path after -C can name that.
 //	proxies_config   reads its arguments, and prints whether it has the managed configuration, or may have. -f may
 //	                 also name a directory of configuration files.
 const describeInstances sh.Script = `proxies_list() { tr '\0' '\n' 2>/dev/null <"/proc/$1/$2"; }
 proxies_base() {
-	if [ "/proc/$1/root" -ef / ]; then echo "/proc/$1/cwd"; return; fi
-	set -- "$(proxies_list "$1" environ | sed -n 's/^PWD=//p')" "$(proxies_list "$1" cmdline | sed -n '/^-C$/{n;p;}' | tail -n 1)"
-	case $2 in /*) printf '%s\n' "$2" ;; *) printf '%s\n' "${1:+$1/$2}" ;; esac
+	if [ "/proc/$1/root" -ef / ]; then
+		echo "/proc/$1/cwd"
+	else
+		proxies_list "$1" cmdline | sed -n '/^-C$/{n;p;}' | tail -n 1 | grep ^/
+	fi
 }
 proxies_config() {
 	proxies_option= proxies_doubt= proxies_dir=$(proxies_base "$1")
