@@ -1,12 +1,14 @@
 package hostrecord
 
 import (
+	"cmp"
 	"encoding/hex"
 	"fmt"
 	"maps"
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -71,12 +73,28 @@ func (r *Record) InSync(name string) (latest Latest, found bool) {
 // isRemoved reports whether hrun has removed a path, or a directory above it, since it was found in sync.
 func (r *Record) isRemoved(name string, s sighted) bool {
 	for ; name != path.Dir(name); name = path.Dir(name) {
-		latest, _ := r.Path(name)
-		if latest.Left.Type == Absent && !latest.Time.Before(s.run.Time) {
+		at, found := r.removed[name]
+		if found && !at.Before(s.run.Time) {
 			return true
 		}
 	}
 	return false
+}
+
+// lastRemovals returns when the logs have last removed each path, by both of its names.
+func lastRemovals(logs []Log) map[string]time.Time {
+	removed := map[string]time.Time{}
+	for _, l := range logs {
+		for _, c := range l.Changes {
+			for _, e := range c.Entries {
+				if e.After.Type == Absent {
+					removed[e.Path] = c.Time
+					removed[cmp.Or(e.Name, e.Path)] = c.Time
+				}
+			}
+		}
+	}
+	return removed
 }
 
 // survives reports whether a change leaves the edit of a path that was only found in sync. A new mode does not

@@ -73,6 +73,7 @@ func Parse(output string) (*Record, error) {
 			r.names[l.Name] = name
 		}
 	}
+	r.removed = lastRemovals(r.Logs)
 	r.readPresent(present)
 	return r, nil
 }

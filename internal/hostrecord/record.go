@@ -27,11 +27,12 @@ type Record struct {
 	// are any, changes may be missing.
 	Damaged int
 
-	names   map[string]string  // the path of each [Entry.Name]
-	present map[string]State   // see [ReadPresent]; by path
-	inSync  map[string]sighted // see [Record.InSync]
-	edits   map[string]Edit    // by path
-	index   summary            // of the runs that are no longer kept
+	names   map[string]string    // the path of each [Entry.Name]
+	present map[string]State     // see [ReadPresent]; by path
+	inSync  map[string]sighted   // see [Record.InSync]
+	removed map[string]time.Time // see [lastRemovals]
+	edits   map[string]Edit      // by path
+	index   summary              // of the runs that are no longer kept
 }
 
 // Log returns the log of the run with an ID, or nil.

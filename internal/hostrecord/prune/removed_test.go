@@ -53,42 +53,48 @@ func (l *lab) largeRelease() file.Tree {
 	return tree
 }
 
-// Otherwise the record would grow with each release, until it watches no new path.
-func TestRecordForgetsWhatWasInALargeDirectory(t *testing.T) {
+// eachOrigin runs a test with a large release whose file "main" hrun has written, and with one in which it has
+// only found that.
+func eachOrigin(t *testing.T, test func(l *lab, dir string)) {
 	t.Parallel()
-	for _, origin := range []string{"written", "found in sync"} {
+	for origin, isFound := range map[string]bool{"written": false, "found in sync": true} {
 		t.Run(origin, func(t *testing.T) {
 			l := newLab(t)
 			tree := l.largeRelease()
-			name := tree.Path + "/main"
-			if origin == "found in sync" {
-				l.write(name, "x")
+			if isFound {
+				l.write(tree.Path+"/main", "x")
 			}
 			l.applyTasks(tree)
-			if l.mentions(name) == "" {
-				t.Fatal("the record does not know the file")
+			l.apply()
+			if got := l.mentions(tree.Path + "/main"); got == "" || strings.Contains(got, "in-sync") != isFound {
+				t.Fatalf("the record names the file in %q", got)
 			}
-			l.applyTasks(file.Absent{Path: tree.Path, Recursive: true})
-			for i := range 2 { // the first drops the logs, and the second the claims
-				l.recipe = doing{file.Content{Path: l.root + "/other", Body: fmt.Sprint(i)}}
-				l.apply(func(s *settings) { s.record.Run.Time = time.Now().Add(2 * hostrecord.MaxAge) })
-			}
-			l.expect("the record names it in", l.mentions(name), "")
+			test(l, tree.Path)
 		})
 	}
 }
 
-func TestFileOfARemovedDirectoryIsNoEdit(t *testing.T) {
-	l := newLab(t)
-	tree := l.largeRelease()
-	l.applyTasks(tree)
-	l.applyTasks(file.Absent{Path: tree.Path, Recursive: true})
-	l.applyTasks(file.Directory{Path: tree.Path})
-	record, err := hostrecord.Parse(l.run(hostrecord.ReadPresent))
-	l.must(err)
-	if edits := record.Edits(hostrecord.Intent{Paths: []string{tree.Path + "/main"}}); edits != nil {
-		t.Errorf("the edits are %+v", edits)
-	}
+// Otherwise the record would grow with each release, until it watches no new path.
+func TestRecordForgetsWhatWasInALargeDirectory(t *testing.T) {
+	eachOrigin(t, func(l *lab, dir string) {
+		l.applyTasks(file.Absent{Path: dir, Recursive: true})
+		for i := range 2 { // the first drops the logs, and the second the claims
+			l.recipe = doing{file.Content{Path: l.root + "/other", Body: fmt.Sprint(i)}}
+			l.apply(func(s *settings) { s.record.Run.Time = time.Now().Add(2 * hostrecord.MaxAge) })
+		}
+		l.expect("the record names it in", l.mentions(dir+"/main"), "")
+	})
+}
+
+func TestFileOfAnEmptiedDirectoryIsNoEdit(t *testing.T) {
+	eachOrigin(t, func(l *lab, dir string) {
+		l.applyTasks(file.Absent{Path: dir, Recursive: true}, file.Directory{Path: dir})
+		record, err := hostrecord.Parse(l.run(hostrecord.ReadPresent))
+		l.must(err)
+		if edits := record.Edits(hostrecord.Intent{Paths: []string{dir + "/main"}}); edits != nil {
+			l.Errorf("the edits are %+v", edits)
+		}
+	})
 }
 
 func TestDisposableTreeIsClaimedAsAWhole(t *testing.T) {

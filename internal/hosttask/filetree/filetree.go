@@ -1,13 +1,14 @@
 // Package filetree gives hrun the shortcuts for a large [file.Tree].
 //
 // They hold only if the tree's own steps run, and all of them. A task that wraps a tree may drop, alter or
-// add some, so it gets none.
+// add some, or have another probe, so it gets none. The exception is hrun's own, which only sets variables.
 package filetree
 
 import (
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // model is the [effect.Model] of a tree.
@@ -24,7 +25,7 @@ func modelOf(tree tasks.Task) model {
 // Plan plans any task, for a caller that runs all the steps in order. If the task is a tree, the script of
 // one step may also create the new entries of later ones.
 func Plan(t tasks.Task, got string) (tasks.Change, error) {
-	if !Is(t) {
+	if !isBare(t) {
 		return t.Plan(got)
 	}
 	return modelOf(t).PlanInBatches(got)
@@ -33,8 +34,21 @@ func Plan(t tasks.Task, got string) (tasks.Change, error) {
 // Disposable returns the tree with the trait [effect.Disposable].
 func Disposable(tree file.Tree) file.Tree { return modelOf(tree).Disposable() }
 
-// Is reports whether a task is a tree itself.
+// exporting is a task that gives another one an environment.
+type exporting interface {
+	Inner() tasks.Task
+	Exports() sh.Script
+}
+
+// Is reports whether a task has the probe and the steps of a tree.
 func Is(t tasks.Task) bool {
+	if outer, wraps := t.(exporting); wraps {
+		return Is(outer.Inner())
+	}
+	return isBare(t)
+}
+
+func isBare(t tasks.Task) bool {
 	switch t.(type) {
 	case file.Tree, *file.Tree:
 		return true

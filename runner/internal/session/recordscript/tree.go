@@ -33,15 +33,17 @@ func (w *Work) addTree(p Plan) {
 		return
 	}
 	w.addEntries(m)
-	if !slices.Contains(w.Paths, m.Top()) { // it is recorded as a tree, or cannot be recorded
-		return
+	declaresEntries := slices.Contains(w.Paths, m.Top()) // otherwise it is recorded as a tree, or cannot be recorded
+	if declaresEntries && filetree.Is(p.Task) {
+		w.narrowPaths(m, p)
 	}
+}
+
+// narrowPaths limits the host's work. An entry that stays as it is needs no copy, and a new one little more than its name.
+func (w *Work) narrowPaths(m treeModel, p Plan) {
 	inSync, missing := m.Compare(p.Got)
-	if filetree.Is(p.Task) { // a wrapper may write to any entry
-		w.Paths = slices.DeleteFunc(w.Paths, func(name string) bool { return inSync[name] })
-	}
+	w.Paths = slices.DeleteFunc(w.Paths, func(name string) bool { return inSync[name] })
 	if len(missing) > maxPaths || len(missing) > 0 && effect.Has(p.Effects, effect.Disposable) {
-		// What it replaces, and the rest of the run, are still recorded.
 		w.Paths = slices.DeleteFunc(w.Paths, func(name string) bool { return missing[name] })
 		w.Irreversible = cmp.Or(w.Irreversible, hostrecord.UnknownFiles)
 		return
@@ -74,20 +76,25 @@ func (n newEntries) record() sh.Script {
 //
 //	_rec_before_new DIR NAMES   writes their before lines, and keeps in _rec_new the names, which newlines separate
 //	_rec_after_new STATUS       watches them in groups; _rec_after has to follow for the last one
+//
+// One that has appeared since the probe is recorded like any other path, and is listed in _rec_appeared.
 const creating = `_rec_new=
 _rec_before_new() {
   [ -n "$_rec_base" ] || return 0
-  _rec_base=${_rec_base%/} _rec_d=$1 _rec_new=$2 _rec_newc=$_rec_c
+  _rec_base=${_rec_base%/} _rec_d=$1 _rec_new=$2 _rec_newc=$_rec_c _rec_appeared=$_rec_nl
   set -f; IFS=$_rec_nl; set -- $2; set +f; IFS=" $_rec_tab$_rec_nl"
   for _rec_q do
     _rec_add "$_rec_base/$_rec_q" "$_rec_d/$_rec_q"
-    if [ -n "$_rec_todo" ]; then _rec_keep; else _rec_n=$((_rec_n - 1)); fi
+    [ -n "$_rec_todo" ] || { _rec_n=$((_rec_n - 1)); continue; }
+    _rec_appeared=$_rec_appeared$_rec_q$_rec_nl
+    _rec_keep
   done
 }
 _rec_after_new() {
   _rec_ended=$1
   set -f; IFS=$_rec_nl; set -- $_rec_new; set +f; IFS=" $_rec_tab$_rec_nl"
   for _rec_added do
+    case $_rec_appeared in *"$_rec_nl$_rec_added$_rec_nl"*) continue ;; esac
     if [ $_rec_n -ge 400 ]; then _rec_after "$_rec_ended"; _rec_forget; fi
     _rec_c=$_rec_newc
     _rec_watch "$_rec_base/$_rec_added"

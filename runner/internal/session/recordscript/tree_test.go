@@ -155,6 +155,21 @@ func TestAllEntriesOfAWrappedTreeAreRecorded(t *testing.T) {
 	l.sh(`grep -q '^before.*site/same' "$record"/0*/log`)
 }
 
+func TestEntryThatAppearsBeforeTheChangeIsKept(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	l.sh(`umask 022; mkdir site`)
+	// The record starts after the guard, and reads the free space first.
+	l.prelude = fmt.Sprintf(`stat() { [ "$1" != -f ] || [ -e %[1]s ] || printf theirs >%[1]s; command stat "$@"; }`, l.path("site/late"))
+	l.apply(work(func(h *recipes.Host) {
+		h.Do(file.Tree{Path: l.path("site"), Entries: []file.Entry{{Name: "late", Body: "theirs"}, {Name: "new"}}})
+		h.Do(file.Content{Path: l.path("site/late"), Body: "ours"})
+	}))
+	l.prelude = ""
+	l.mustUndo(undo.Recipe{})
+	l.sh(`[ "$(ls site)" = late ] && [ "$(cat site/late)" = theirs ]`)
+}
+
 func TestNewEntriesBeyondTheLimitOfARunAreLeftOut(t *testing.T) {
 	t.Parallel()
 	tree := file.Tree{Path: "/srv/site", Entries: make([]file.Entry, 20_001)}
