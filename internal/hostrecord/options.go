@@ -12,6 +12,13 @@ type Options struct {
 	Run  Run
 	Root string // the project's directory on the control node
 
+	// Sources are those of Run, with the directory of each Go recipe relative to Root. Nil means the same. Claims belong
+	// to them.
+	Sources []string
+
+	// FormerSources are those to which earlier releases gave the claims of such a run. They may be nil.
+	FormerSources []string
+
 	Always bool // the run is recorded on all hosts, whatever [Variable] says
 	Prune  bool // it also removes leftovers
 

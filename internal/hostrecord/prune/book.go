@@ -14,17 +14,19 @@ import (
 
 // Book has the descriptions of all hosts of a run.
 type Book struct {
-	scope []string
+	scope       []string
+	formerScope []string // see [Book.Succeed]; may be nil
 
-	mu      sync.Mutex
-	byOwner map[string]*Description
+	mu            sync.Mutex
+	byOwner       map[string]*Description
+	byFormerOwner map[string]*Description
 
 	byMachine map[string][]*Description // those that have tasks there; see [Book.Close]
 }
 
 // NewBook returns an empty book. The [Scope] tells its claims from those of the project's other runs.
 func NewBook(scope ...string) *Book {
-	return &Book{scope: scope, byOwner: map[string]*Description{}, byMachine: map[string][]*Description{}}
+	return &Book{scope: scope, byOwner: map[string]*Description{}, byFormerOwner: map[string]*Description{}, byMachine: map[string][]*Description{}}
 }
 
 // Of returns the description of a host, which belongs to a project. Hosts may call it at the same time.
@@ -37,6 +39,9 @@ func (b *Book) Of(project, host string) *Description {
 			owner: owner, managed: map[string]map[effect.Resource]*use{host: {}}, needed: map[effect.Resource]bool{},
 			ran: map[Key]bool{}, named: map[Key]bool{}, doubts: map[Key]bool{}, patterns: map[string]bool{}, awaited: map[any][]Key{},
 		}
+	}
+	if b.formerScope != nil {
+		b.byFormerOwner[digest(project, host, digest(b.formerScope...))] = b.byOwner[owner]
 	}
 	return b.byOwner[owner]
 }
@@ -81,11 +86,12 @@ func (s Site) isChanged(name string) bool {
 
 // file is the claims of one owner, under one name of the machine.
 type file struct {
-	name   string
-	claims []claim
-	err    error
-	owner  *Description // nil unless it takes part in the run
-	isHere bool         // it is for the site's own name
+	name     string
+	claims   []claim
+	err      error
+	owner    *Description // nil unless it takes part in the run
+	isHere   bool         // it is for the site's own name
+	isFormer bool         // it has the owner's former scope
 }
 
 func (b *Book) files(s Site) (all []file) {
@@ -94,7 +100,8 @@ func (b *Book) files(s Site) (all []file) {
 		if len(name) != 2*digestLength { // such as one that was being written
 			continue
 		}
-		f := file{name: name, owner: b.byOwner[name[:digestLength]], isHere: name[digestLength:] == machine}
+		f := file{name: name, isHere: name[digestLength:] == machine}
+		f.owner, f.isFormer = b.ownerOf(name)
 		f.claims, f.err = parseClaims(s.Record.Claims[name])
 		all = append(all, f)
 	}
@@ -139,6 +146,7 @@ func (b *Book) findings(s Site) (found hostrecord.Findings) {
 // storeClaims returns the script that brings a site's claims up to date, or "" if they are.
 func (b *Book) storeClaims(s Site) sh.Script {
 	stored := map[*Description]file{}
+	former := map[*Description]file{}
 	elsewhere := map[effect.Resource]bool{}
 	for _, d := range b.byMachine[s.Name] {
 		stored[d] = file{name: d.owner + digest(s.Name)}
@@ -149,23 +157,35 @@ func (b *Book) storeClaims(s Site) sh.Script {
 			for _, c := range f.claims {
 				elsewhere[c.Resource] = true
 			}
+		case f.isHere && f.isFormer:
+			former[f.owner] = f
 		case f.isHere:
 			stored[f.owner] = f
 		}
 	}
-	var writes []sh.Script
+	var writes, releases []sh.Script
 	for d, f := range stored {
-		text := formatClaims(d.renew(s, f.claims, elsewhere))
+		moved, left := d.takeOver(s, former[d].claims)
+		text := formatClaims(d.renew(s, slices.Concat(moved, f.claims), elsewhere))
 		isCurrent := text == formatClaims(f.claims) && f.err == nil
-		if !isCurrent && f.err != errNewer {
-			writes = append(writes, "printf %s "+sh.Word(text)+" >.new$$ && mv -f .new$$ "+sh.Word(f.name)+" || { rm -f .new$$; exit 1; }")
+		if isCurrent && len(left) == len(former[d].claims) || f.err == errNewer {
+			continue
+		}
+		writes = append(writes, writeClaims(f.name, text))
+		if len(left) < len(former[d].claims) {
+			releases = append(releases, writeClaims(former[d].name, formatClaims(left)))
 		}
 	}
 	if len(writes) == 0 {
 		return ""
 	}
 	slices.Sort(writes)
-	return "{ [ -d claims ] || mkdir claims; } && cd claims || exit\n" + sh.Lines(writes...)
+	slices.Sort(releases)
+	return "{ [ -d claims ] || mkdir claims; } && cd claims || exit\n" + sh.Lines(slices.Concat(writes, releases)...)
+}
+
+func writeClaims(name, text string) sh.Script {
+	return "printf %s " + sh.Word(text) + " >.new$$ && mv -f .new$$ " + sh.Word(name) + " || { rm -f .new$$; exit 1; }"
 }
 
 // renew returns the claims that a host has on a site after the run. Elsewhere has the resources that

@@ -104,7 +104,7 @@ func (s *search) readRun(b *Book) {
 		}
 	}
 	for name := range s.Record.Claims { // its delegated tasks may all have been left out
-		if d := b.byOwner[name[:min(len(name), digestLength)]]; d != nil {
+		if d, _ := b.ownerOf(name); d != nil {
 			maps.Copy(s.described, d.needed)
 		}
 	}
@@ -148,6 +148,9 @@ func (s *search) lapseOf(f file, c claim) lapse {
 		return lapse{doubt: doubt{reason: claimedByOthers, routine: true}}
 	}
 	l := lapse{doubt: f.owner.doubtOf(c), changed: c.changed, hasTask: f.owner.hasTask(c)}
+	if f.isFormer {
+		l.reason = cmp.Or(l.reason, ofFormerOwner)
+	}
 	if f.isHere && mayBeLeftover(s.Record, c) && !isRemoved(s.Record, c) {
 		l.makers = []origin{originOf(s.Record, c)}
 	}

@@ -29,7 +29,17 @@ func (e Engine) book() *prune.Book {
 	if e.Leftovers == nil {
 		return nil
 	}
-	return prune.NewBook(prune.Scope(e.HostRecord.Root, e.HostRecord.Run.Sources, e.Leftovers.roster().Sources())...)
+	o := e.HostRecord
+	scopeOf := func(sources []string) []string { return prune.Scope(o.Root, sources, e.Leftovers.roster().Sources()) }
+	sources := o.Sources
+	if sources == nil {
+		sources = o.Run.Sources
+	}
+	book := prune.NewBook(scopeOf(sources)...)
+	if o.FormerSources != nil {
+		book.Succeed(scopeOf(o.FormerSources))
+	}
+	return book
 }
 
 func (l *Leftovers) roster() roster.Roster[inventory.Host] {

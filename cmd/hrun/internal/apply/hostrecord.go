@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/catalog"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/localos/paths"
@@ -15,10 +16,24 @@ import (
 func nameProject(o *hostrecord.Options, names []string, f *flags.Inventory) {
 	o.Root = paths.Real(cmp.Or(paths.FirstDir(f.Playbooks), paths.FirstDir(f.Files), "."))
 	o.Run.Sources = slices.Clone(names)
+	o.Sources = slices.Clone(names)
+	hasFormerOwner := false
 	for i, name := range names {
 		relative, err := filepath.Rel(o.Root, paths.Real(name))
-		if err == nil && slices.Contains(f.Playbooks, name) {
+		switch {
+		case err != nil:
+		case slices.Contains(f.Playbooks, name):
+			o.Sources[i] = relative
 			o.Run.Sources[i] = relative
+		case catalog.IsPath(name):
+			o.Sources[i] = relative
+			// Earlier releases took the path as it was typed. If that leads from the root to a package, those
+			// claims stay with that package.
+			hasFormerOwner = hasFormerOwner || !catalog.HasGoFiles(filepath.Join(o.Root, name))
 		}
+	}
+	o.FormerSources = nil
+	if hasFormerOwner {
+		o.FormerSources = o.Run.Sources
 	}
 }

@@ -1,0 +1,64 @@
+package prune_test
+
+import (
+	"testing"
+
+	"github.com/hrun-dev/hrun/tasks/file"
+)
+
+// writing has the lab run a recipe with those files.
+func (l *lab) writing(names ...string) {
+	var all doing
+	for _, name := range names {
+		all = append(all, file.Content{Path: l.root + "/" + name, Body: "x"})
+	}
+	l.recipe = all
+}
+
+// typedAsDot is a run of an earlier release, started in the directory of its recipe.
+func typedAsDot(s *settings) { s.record.Run.Sources = []string{"."} }
+
+// inDirectory is such a run of this release.
+func inDirectory(name string) func(*settings) {
+	return func(s *settings) {
+		typedAsDot(s)
+		s.record.Sources = []string{name}
+		s.record.FormerSources = []string{"."}
+	}
+}
+
+func (l *lab) prunedIn(dir string) string {
+	l.Helper()
+	before := l.tree()
+	l.apply(inDirectory(dir), prunes, consents)
+	return missing(before, l.tree())
+}
+
+func TestRecipesThatAreTypedAlikeKeepTheirFiles(t *testing.T) {
+	l := newLab(t)
+	l.writing("web")
+	l.apply(inDirectory("web"))
+	l.writing("db")
+	l.expect("pruned", l.prunedIn("db"), "")
+}
+
+func TestClaimsOfAnEarlierReleaseGoToTheirRecipes(t *testing.T) {
+	const doubt = "an earlier release of hrun has claimed it, and may have taken another recipe for this one"
+	l := newLab(t)
+	l.writing("web", "gone")
+	l.apply(typedAsDot)
+	l.writing("db", "later")
+	l.apply(typedAsDot)
+
+	l.expect("pruned at first", l.prunedIn("db"), "")
+	l.writing("web")
+	l.expect("pruned by the other recipe", l.prunedIn("web"), "")
+
+	l.expect("listed", l.listed(inDirectory("web")), "gone ("+doubt+")")
+	before := l.tree()
+	l.apply(inDirectory("web"), consents, func(s *settings) { s.record.PrunePaths = []string{l.root + "/gone"} })
+	l.expect("picked", missing(before, l.tree()), "gone")
+
+	l.writing("db")
+	l.expect("pruned once a task has gone", l.prunedIn("db"), "later")
+}
