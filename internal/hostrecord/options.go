@@ -12,8 +12,8 @@ type Options struct {
 	Run  Run
 	Root string // the project's directory on the control node
 
-	// Sources are those of Run, with the directory of each Go recipe relative to Root. Nil means the same. Claims belong
-	// to them.
+	// Sources own the run's claims. They are those of Run, but name a Go recipe by its directory relative to Root, or
+	// together with its program. Nil means those of Run.
 	Sources []string
 
 	// FormerSources are those to which earlier releases gave the claims of such a run. They may be nil.

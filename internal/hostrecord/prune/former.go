@@ -2,8 +2,8 @@ package prune
 
 import "cmp"
 
-// Earlier releases knew a Go recipe by its path as it was typed, such as ".". So several recipes may share the
-// claims of such a former owner.
+// Earlier releases knew a Go recipe only as it was typed, such as "." or "deploy". So several recipes may share
+// the claims of such a former owner.
 //
 // Invariant: a run takes only the claims for what it describes itself. It names the others, but does not prune
 // them unless they are picked.

@@ -106,7 +106,7 @@ func prepare(ctx context.Context, in *invocation.Invocation, f *applyFlags, name
 		f.output.Slowest = f.output.Slowest || config.Playbook.Profile
 	}
 	w.out.Open = func() output.Reporter { return f.output.Reporter(ctx, in, shown) }
-	nameProject(&in.HostRecord, names, &f.inventory)
+	nameProject(&in.HostRecord, names, &f.inventory, programOf(in.Config.Catalog))
 	in.HostRecord.Prune = f.prune
 	in.HostRecord.PrunePaths = f.prunePaths
 	if f.listing() || durable.WorkerOf(ctx) != nil { // the client keeps the record
