@@ -12,12 +12,12 @@ type Options struct {
 	Run  Run
 	Root string // the project's directory on the control node
 
-	// Sources own the run's claims. They are those of Run, but name a Go recipe by its directory relative to Root, or
-	// together with its program. Nil means those of Run.
+	// Sources own the run's claims. They are those of Run, with a name for each Go recipe that no other has. Nil means
+	// those of Run.
 	Sources []string
 
-	// FormerSources are those to which earlier releases gave the claims of such a run. They may be nil.
-	FormerSources []string
+	// FormerSources are the lists to which earlier releases may have given the claims of such a run.
+	FormerSources [][]string
 
 	Always bool // the run is recorded on all hosts, whatever [Variable] says
 	Prune  bool // it also removes leftovers

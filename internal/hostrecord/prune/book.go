@@ -14,8 +14,8 @@ import (
 
 // Book has the descriptions of all hosts of a run.
 type Book struct {
-	scope       []string
-	formerScope []string // see [Book.Succeed]; may be nil
+	scope        []string
+	formerScopes [][]string // see [Book.AddFormerScope]
 
 	mu            sync.Mutex
 	byOwner       map[string]*Description
@@ -40,8 +40,8 @@ func (b *Book) Of(project, host string) *Description {
 			ran: map[Key]bool{}, named: map[Key]bool{}, doubts: map[Key]bool{}, patterns: map[string]bool{}, awaited: map[any][]Key{},
 		}
 	}
-	if b.formerScope != nil {
-		b.byFormerOwner[digest(project, host, digest(b.formerScope...))] = b.byOwner[owner]
+	for _, scope := range b.formerScopes {
+		b.byFormerOwner[digest(project, host, digest(scope...))] = b.byOwner[owner]
 	}
 	return b.byOwner[owner]
 }
@@ -146,7 +146,7 @@ func (b *Book) findings(s Site) (found hostrecord.Findings) {
 // storeClaims returns the script that brings a site's claims up to date, or "" if they are.
 func (b *Book) storeClaims(s Site) sh.Script {
 	stored := map[*Description]file{}
-	former := map[*Description]file{}
+	former := map[*Description][]file{}
 	elsewhere := map[effect.Resource]bool{}
 	for _, d := range b.byMachine[s.Name] {
 		stored[d] = file{name: d.owner + digest(s.Name)}
@@ -158,22 +158,19 @@ func (b *Book) storeClaims(s Site) sh.Script {
 				elsewhere[c.Resource] = true
 			}
 		case f.isHere && f.isFormer:
-			former[f.owner] = f
+			former[f.owner] = append(former[f.owner], f)
 		case f.isHere:
 			stored[f.owner] = f
 		}
 	}
 	var writes, releases []sh.Script
 	for d, f := range stored {
-		moved, left := d.takeOver(s, former[d].claims)
+		moved, rewrites := d.takeOver(s, former[d])
 		text := formatClaims(d.renew(s, slices.Concat(moved, f.claims), elsewhere))
-		isCurrent := text == formatClaims(f.claims) && f.err == nil
-		if isCurrent && len(left) == len(former[d].claims) || f.err == errNewer {
-			continue
-		}
-		writes = append(writes, writeClaims(f.name, text))
-		if len(left) < len(former[d].claims) {
-			releases = append(releases, writeClaims(former[d].name, formatClaims(left)))
+		isCurrent := text == formatClaims(f.claims) && f.err == nil && rewrites == nil
+		if !isCurrent && f.err != errNewer {
+			writes = append(writes, writeClaims(f.name, text))
+			releases = append(releases, rewrites...)
 		}
 	}
 	if len(writes) == 0 {

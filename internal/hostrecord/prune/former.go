@@ -1,6 +1,10 @@
 package prune
 
-import "cmp"
+import (
+	"cmp"
+
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
 
 // Earlier releases knew a Go recipe only as it was typed, such as "." or "deploy". So several recipes may share
 // the claims of such a former owner.
@@ -10,8 +14,8 @@ import "cmp"
 
 const ofFormerOwner = "an earlier release of hrun has claimed it, and may have taken another recipe for this one"
 
-// Succeed gives the book the scope that earlier releases had for the run. Call it before [Book.Of].
-func (b *Book) Succeed(scope []string) { b.formerScope = scope }
+// AddFormerScope adds a scope that earlier releases may have had for the run. Call it before [Book.Of].
+func (b *Book) AddFormerScope(scope []string) { b.formerScopes = append(b.formerScopes, scope) }
 
 // ownerOf returns the owner of a file of claims if that takes part in the run, and otherwise nil.
 func (b *Book) ownerOf(fileName string) (d *Description, isFormer bool) {
@@ -20,14 +24,22 @@ func (b *Book) ownerOf(fileName string) (d *Description, isFormer bool) {
 	return d, d != b.byOwner[owner]
 }
 
-// takeOver divides the claims of a former owner. Any other recipe may still need those that are left.
-func (d *Description) takeOver(s Site, former []claim) (moved, left []claim) {
-	for _, c := range former {
-		if d.managed[s.Name][c.Resource] != nil {
-			moved = append(moved, c)
-		} else {
-			left = append(left, c)
+// takeOver returns the former claims for what the run describes, and the scripts that remove them from their files.
+// Another recipe that shares such a resource only protects it again once it has been applied. A damaged file is
+// emptied, as its owner would have rewritten it.
+func (d *Description) takeOver(s Site, former []file) (moved []claim, rewrites []sh.Script) {
+	for _, f := range former {
+		var left []claim
+		for _, c := range f.claims {
+			if d.managed[s.Name][c.Resource] != nil {
+				moved = append(moved, c)
+			} else {
+				left = append(left, c)
+			}
+		}
+		if len(left) < len(f.claims) || f.err == errDamaged {
+			rewrites = append(rewrites, writeClaims(f.name, formatClaims(left)))
 		}
 	}
-	return moved, left
+	return moved, rewrites
 }

@@ -3,6 +3,7 @@ package prune_test
 import (
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/tasks/file"
 )
 
@@ -23,7 +24,7 @@ func inDirectory(name string) func(*settings) {
 	return func(s *settings) {
 		typedAsDot(s)
 		s.record.Sources = []string{name}
-		s.record.FormerSources = []string{"."}
+		s.record.FormerSources = [][]string{{"."}}
 	}
 }
 
@@ -61,4 +62,14 @@ func TestClaimsOfAnEarlierReleaseGoToTheirRecipes(t *testing.T) {
 
 	l.writing("db")
 	l.expect("pruned once a task has gone", l.prunedIn("db"), "later")
+}
+
+func TestDamagedClaimsOfAnEarlierReleaseAreRepaired(t *testing.T) {
+	l := newLab(t)
+	l.writing("web", "later")
+	l.apply(typedAsDot)
+	l.run(hostrecord.Enter + `for f in claims/*; do echo damaged >"$f"; done`)
+	l.apply(inDirectory("web"))
+	l.writing("web")
+	l.expect("listed", l.listed(inDirectory("web")), "later")
 }

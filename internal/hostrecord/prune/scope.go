@@ -1,10 +1,11 @@
 package prune
 
 import (
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 )
 
 // Scope returns what tells a run from the other runs of its project, and is the same in every checkout. The
@@ -13,7 +14,7 @@ import (
 // Where that cannot be had, the scope differs between checkouts, which only keeps more.
 func Scope(root string, sources, inventories []string) []string {
 	var scope []string
-	top, inRepository := repositoryOf(root)
+	top, inRepository := paths.Repository(root)
 	files := slices.DeleteFunc(slices.Clone(inventories), func(name string) bool { return !filepath.IsAbs(name) })
 	for i, file := range files {
 		files[i] = filepath.Join(realPath(filepath.Dir(file)), filepath.Base(file))
@@ -46,16 +47,6 @@ func realPath(dir string) string {
 		return dir
 	}
 	return resolved
-}
-
-// repositoryOf returns the top of the git repository that has a directory.
-func repositoryOf(dir string) (top string, found bool) {
-	for top = dir; ; top = filepath.Dir(top) {
-		_, err := os.Lstat(filepath.Join(top, ".git"))
-		if err == nil || top == filepath.Dir(top) {
-			return top, err == nil
-		}
-	}
 }
 
 func commonDirectory(a, b string) string {

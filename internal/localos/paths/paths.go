@@ -49,3 +49,13 @@ func FirstDir(paths []string) string {
 	}
 	return path
 }
+
+// Repository returns the top of the git repository that has an absolute path.
+func Repository(dir string) (top string, found bool) {
+	for top = dir; ; top = filepath.Dir(top) {
+		_, err := os.Lstat(filepath.Join(top, ".git"))
+		if err == nil || top == filepath.Dir(top) {
+			return top, err == nil
+		}
+	}
+}

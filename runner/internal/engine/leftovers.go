@@ -36,8 +36,8 @@ func (e Engine) book() *prune.Book {
 		sources = o.Run.Sources
 	}
 	book := prune.NewBook(scopeOf(sources)...)
-	if o.FormerSources != nil {
-		book.Succeed(scopeOf(o.FormerSources))
+	for _, former := range o.FormerSources {
+		book.AddFormerScope(scopeOf(former))
 	}
 	return book
 }

@@ -2,56 +2,39 @@ package apply
 
 import (
 	"cmp"
+	"context"
 	"path/filepath"
-	"runtime/debug"
 	"slices"
-	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/catalog"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
-	"github.com/hrun-dev/hrun/cmd/hrun/internal/gotool"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/recipeid"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/localos/paths"
 )
 
 // nameProject tells the records of the hosts which recipes and playbooks a run has. The project is in the
 // directory of the first playbook, or else in that of the inventory.
-//
-// Claims are kept apart by the sources, so one of those must never stand for two recipes. Program is as from
-// [programOf].
-func nameProject(o *hostrecord.Options, names []string, f *flags.Inventory, program string) {
+func nameProject(o *hostrecord.Options, names []string, f *flags.Inventory) {
 	o.Root = paths.Real(cmp.Or(paths.FirstDir(f.Playbooks), paths.FirstDir(f.Files), "."))
 	o.Run.Sources = slices.Clone(names)
-	o.Sources = slices.Clone(names)
-	hasFormerOwner := false
 	for i, name := range names {
 		relative, err := filepath.Rel(o.Root, paths.Real(name))
-		switch {
-		case err != nil:
-		case slices.Contains(f.Playbooks, name):
-			o.Sources[i] = relative
+		if err == nil && slices.Contains(f.Playbooks, name) {
 			o.Run.Sources[i] = relative
-		case catalog.IsPath(name):
-			o.Sources[i] = relative
-			// Earlier releases took the path as it was typed. If that leads from the root to a package, those
-			// claims stay with that package.
-			hasFormerOwner = hasFormerOwner || !catalog.HasGoFiles(filepath.Join(o.Root, name))
-		case program != "":
-			o.Sources[i] = program + " " + name
-			hasFormerOwner = true
 		}
-	}
-	o.FormerSources = nil
-	if hasFormerOwner {
-		o.FormerSources = o.Run.Sources
 	}
 }
 
-// programOf returns the import path of a user's program that has a catalog of its own, and otherwise "".
-func programOf(c catalog.Catalog) string {
-	info, known := debug.ReadBuildInfo()
-	if !known || c.MayRecompile() || strings.HasPrefix(info.Path, gotool.Hrun+"/") {
-		return ""
+// nameOwner follows [nameProject], and says to whom the run's claims belong.
+func nameOwner(ctx context.Context, o *hostrecord.Options, names []string, f *flags.Inventory, c catalog.Catalog) {
+	namer := recipeid.Namer{Catalog: c, Inventory: paths.FirstExisting(f.Files), Root: o.Root, Program: recipeid.Program(c)}
+	isRecipe := func(i int) bool { return !slices.Contains(f.Playbooks, names[i]) }
+	o.Sources = slices.Clone(o.Run.Sources)
+	for i, name := range names {
+		if isRecipe(i) {
+			o.Sources[i] = namer.Name(ctx, name)
+		}
 	}
-	return info.Path
+	o.FormerSources = recipeid.Former(o.Run.Sources, func(i int) bool { return isRecipe(i) && catalog.IsPath(names[i]) })
 }

@@ -106,7 +106,8 @@ func prepare(ctx context.Context, in *invocation.Invocation, f *applyFlags, name
 		f.output.Slowest = f.output.Slowest || config.Playbook.Profile
 	}
 	w.out.Open = func() output.Reporter { return f.output.Reporter(ctx, in, shown) }
-	nameProject(&in.HostRecord, names, &f.inventory, programOf(in.Config.Catalog))
+	nameProject(&in.HostRecord, names, &f.inventory)
+	nameOwner(ctx, &in.HostRecord, names, &f.inventory, in.Config.Catalog)
 	in.HostRecord.Prune = f.prune
 	in.HostRecord.PrunePaths = f.prunePaths
 	if f.listing() || durable.WorkerOf(ctx) != nil { // the client keeps the record

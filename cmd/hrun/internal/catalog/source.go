@@ -34,8 +34,7 @@ func (c Catalog) SourceDirs(names []string) []string {
 	})
 }
 
-// HasGoFiles reports whether a path is a directory with a Go file.
-func HasGoFiles(dir string) bool {
+func hasGoFiles(dir string) bool {
 	entries, _ := os.ReadDir(dir)
 	return slices.ContainsFunc(entries, func(e os.DirEntry) bool { return strings.HasSuffix(e.Name(), ".go") })
 }
@@ -60,7 +59,7 @@ func (c Catalog) unknownRecipe(e *cmderr.UnknownRecipeError) error {
 	_, missing := os.Stat(e.Name)
 	switch {
 	case !c.Compile:
-	case HasGoFiles(e.Name):
+	case hasGoFiles(e.Name):
 		return fmt.Errorf("%w\nTo compile and run that directory, write ./%s", e, e.Name)
 	case missing == nil:
 		return fmt.Errorf("%w\n%s: %s", e, e.Name, notAPackage(e.Name))
@@ -72,7 +71,7 @@ func (c Catalog) unknownRecipe(e *cmderr.UnknownRecipeError) error {
 
 // CheckSource returns a [*cmderr.SourceError] unless the path is a directory with Go files.
 func CheckSource(path string) error {
-	if !HasGoFiles(path) {
+	if !hasGoFiles(path) {
 		return &cmderr.SourceError{Path: path, Why: notAPackage(path)}
 	}
 	return nil

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 )
 
 // gitTimeout limits the questions to git, whose answers the record can do without.
@@ -56,7 +57,7 @@ func userName() string {
 
 // inRepository returns the commit that a directory has checked out and the name of its project, or nothing.
 func inRepository(ctx context.Context, dir string) (commit, project string) {
-	if !hasGitAbove(dir) {
+	if _, found := paths.Repository(dir); !found {
 		return "", ""
 	}
 	ctx, cancel := context.WithTimeout(ctx, gitTimeout)
@@ -74,16 +75,4 @@ func inRepository(ctx context.Context, dir string) (commit, project string) {
 		return commit, ""
 	}
 	return commit, strings.TrimSuffix(first[:min(len(first), 16)]+"/"+prefix, "/")
-}
-
-func hasGitAbove(dir string) bool {
-	for {
-		if _, err := os.Lstat(filepath.Join(dir, ".git")); err == nil {
-			return true
-		}
-		if filepath.Dir(dir) == dir {
-			return false
-		}
-		dir = filepath.Dir(dir)
-	}
 }

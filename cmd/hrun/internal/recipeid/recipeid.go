@@ -1,0 +1,137 @@
+// Package recipeid names the Go recipes of a run, for the claims in the host record.
+//
+// Invariant: no name stands for two recipes, since a prune of one would remove the files of the other. A recipe
+// should also keep its name in every checkout; where it does not, a prune only keeps more.
+package recipeid
+
+import (
+	"cmp"
+	"context"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"reflect"
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/catalog"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/gotool"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
+)
+
+// Namer names the recipes of one run.
+type Namer struct {
+	Catalog   catalog.Catalog
+	Inventory string // its first file or directory; may be empty
+	Root      string // the project's directory, which then takes the place of the inventory
+	Program   string // see [Program]
+}
+
+// Name returns the name of a recipe, given as it was typed. One of hrun's own stays as it is. Any other has
+// no slash, and a prefix that the names of earlier releases lack.
+func (n Namer) Name(ctx context.Context, typed string) string {
+	if catalog.IsPath(typed) {
+		return "package " + url.PathEscape(n.place(ctx, paths.Real(typed)))
+	}
+	if n.Program == "" || n.isBuiltIn(typed) {
+		return typed
+	}
+	return "program " + url.PathEscape(n.Program+" "+typed)
+}
+
+// isBuiltIn reports whether a user's program offers one of hrun's recipes under its usual name.
+func (n Namer) isBuiltIn(typed string) bool {
+	r, err := n.Catalog.Find(typed)
+	if err != nil || r.Defaults == nil {
+		return false
+	}
+	name, _, _ := strings.Cut(r.Name, "@")
+	name, _, _ = strings.Cut(name, "/")
+	return reflect.TypeOf(r.Defaults).PkgPath() == gotool.Hrun+"/recipes/"+name
+}
+
+// place returns where a package is: relative to the inventory, unless that is outside its git repository and
+// the repository has an origin.
+func (n Namer) place(ctx context.Context, dir string) string {
+	base := n.Root
+	if n.Inventory != "" {
+		base = paths.FirstDir([]string{paths.Real(n.Inventory)})
+	}
+	origin := ""
+	top, inRepository := paths.Repository(dir)
+	if inRepository && !filepath.IsLocal(relative(top, base)) {
+		origin = originOf(ctx, top)
+	}
+	if origin == "" {
+		return relative(base, dir)
+	}
+	return origin + " " + relative(top, dir)
+}
+
+func relative(base, dir string) string {
+	name, err := filepath.Rel(base, dir)
+	if err != nil {
+		return dir
+	}
+	return name
+}
+
+// originOf returns the address of a repository's origin, or "". It leaves out the login, which may differ in each job.
+func originOf(ctx context.Context, top string) string {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+	out, _ := exec.CommandContext(ctx, "git", "-C", top, "config", "--get", "remote.origin.url").Output() // it fails if there is none
+	address := strings.TrimSpace(string(out))
+	if u, err := url.Parse(address); err == nil && u.Host != "" {
+		address = u.Host + u.Path
+	}
+	return strings.TrimSuffix(address, ".git")
+}
+
+// Former returns the lists of names under which earlier releases may have known a run: as typed, and with its
+// directories absolute, as in a saved plan, or relative to the working directory. The sources are as typed,
+// and isPackage tells those that are directories.
+func Former(sources []string, isPackage func(i int) bool) [][]string {
+	absolute := slices.Clone(sources)
+	fromHere := slices.Clone(sources)
+	for i, name := range sources {
+		if isPackage(i) {
+			absolute[i] = paths.Real(name)
+			fromHere[i] = relative(paths.Real("."), absolute[i])
+		}
+	}
+	return [][]string{sources, absolute, fromHere}
+}
+
+// Program returns what tells a user's program from others. It returns "" for hrun, and for what that has compiled.
+func Program(c catalog.Catalog) string {
+	info, known := debug.ReadBuildInfo()
+	c.Compile = false // a user's program may compile too
+	switch {
+	case !known || c.MayRecompile() || strings.HasPrefix(info.Path, gotool.Hrun+"/"):
+		return ""
+	case info.Path == "command-line-arguments": // as with "go run main.go"
+		return mainFile()
+	}
+	return info.Path
+}
+
+// mainFile returns the source file of the function main or, if its absolute path is not known, the executable.
+func mainFile() string {
+	callers := make([]uintptr, 256)
+	frames := runtime.CallersFrames(callers[:runtime.Callers(0, callers)])
+	for {
+		frame, more := frames.Next()
+		if frame.Function == "main.main" && filepath.IsAbs(frame.File) {
+			return frame.File
+		}
+		if !more {
+			executable, _ := os.Executable() // it only fails without /proc
+			return cmp.Or(executable, os.Args[0])
+		}
+	}
+}
