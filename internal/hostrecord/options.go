@@ -19,6 +19,10 @@ type Options struct {
 	// FormerSources are the lists to which earlier releases may have given the claims of such a run.
 	FormerSources [][]string
 
+	// Origin tells the project from others that share its inventory, and so its name. It is empty if the inventory
+	// is the project's own.
+	Origin string
+
 	Always bool // the run is recorded on all hosts, whatever [Variable] says
 	Prune  bool // it also removes leftovers
 
@@ -44,4 +48,12 @@ func (o Options) For(host inventory.Host) (run Run, recorded bool) {
 	run = o.Run
 	run.Project = cmp.Or(setting.Project, run.Project)
 	return run, setting.On || o.Always
+}
+
+// OriginFor returns the Origin if the host names the project. A project without a name is distinct as it is.
+func (o Options) OriginFor(host inventory.Host) string {
+	if SettingOf(host).Project == "" {
+		return ""
+	}
+	return o.Origin
 }

@@ -29,9 +29,14 @@ func NewBook(scope ...string) *Book {
 	return &Book{scope: scope, byOwner: map[string]*Description{}, byFormerOwner: map[string]*Description{}, byMachine: map[string][]*Description{}}
 }
 
-// Of returns the description of a host, which belongs to a project. Hosts may call it at the same time.
-func (b *Book) Of(project, host string) *Description {
-	owner := digest(project, host, digest(b.scope...))
+// Of returns the description of a host, which belongs to a project. The origin tells that from other projects
+// of its name, and may be empty. Hosts may call it at the same time.
+func (b *Book) Of(project, origin, host string) *Description {
+	scope := b.scope
+	if origin != "" {
+		scope = append(slices.Clip(scope), "origin "+origin)
+	}
+	owner := digest(project, host, digest(scope...))
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.byOwner[owner] == nil {
@@ -40,8 +45,8 @@ func (b *Book) Of(project, host string) *Description {
 			ran: map[Key]bool{}, named: map[Key]bool{}, doubts: map[Key]bool{}, patterns: map[string]bool{}, awaited: map[any][]Key{},
 		}
 	}
-	for _, scope := range b.formerScopes {
-		b.byFormerOwner[digest(project, host, digest(scope...))] = b.byOwner[owner]
+	for _, former := range b.formerScopes {
+		b.byFormerOwner[digest(project, host, digest(former...))] = b.byOwner[owner]
 	}
 	return b.byOwner[owner]
 }

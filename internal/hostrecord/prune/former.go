@@ -6,13 +6,13 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Earlier releases knew a Go recipe only as it was typed, such as "." or "deploy". So several recipes may share
-// the claims of such a former owner.
+// Earlier releases knew a Go recipe only as it was typed, such as "." or "deploy", and a project only by its
+// name. So several recipes or projects may share the claims of such a former owner.
 //
 // Invariant: a run takes only the claims for what it describes itself. It names the others, but does not prune
 // them unless they are picked.
 
-const ofFormerOwner = "an earlier release of hrun has claimed it, and may have taken another recipe for this one"
+const ofFormerOwner = "an earlier release of hrun has claimed it, and may have taken another recipe or project for this one"
 
 // AddFormerScope adds a scope that earlier releases may have had for the run. Call it before [Book.Of].
 func (b *Book) AddFormerScope(scope []string) { b.formerScopes = append(b.formerScopes, scope) }

@@ -44,7 +44,7 @@ func TestRecipesThatAreTypedAlikeKeepTheirFiles(t *testing.T) {
 }
 
 func TestClaimsOfAnEarlierReleaseGoToTheirRecipes(t *testing.T) {
-	const doubt = "an earlier release of hrun has claimed it, and may have taken another recipe for this one"
+	const doubt = "an earlier release of hrun has claimed it, and may have taken another recipe or project for this one"
 	l := newLab(t)
 	l.writing("web", "gone")
 	l.apply(typedAsDot)
@@ -72,4 +72,23 @@ func TestDamagedClaimsOfAnEarlierReleaseAreRepaired(t *testing.T) {
 	l.apply(inDirectory("web"))
 	l.writing("web")
 	l.expect("listed", l.listed(inDirectory("web")), "later")
+}
+
+func TestOnlyANamedProjectGoesByItsOrigin(t *testing.T) {
+	for record, want := range map[string]string{
+		"shop": "bob (an earlier release of hrun has claimed it, and may have taken another recipe or project for this one)",
+		"true": "bob",
+	} {
+		t.Run(record, func(t *testing.T) {
+			l := newLab(t)
+			l.extra = []string{"hrun_record=" + record}
+			l.tasks(`{FILE({{ item }}), loop: [alice, bob]}`)
+			l.apply()
+			l.tasks(`{FILE({{ item }}), loop: [alice]}`)
+			l.expect("listed", l.listed(func(s *settings) {
+				s.record.Origin = "git.example/shop"
+				s.record.FormerSources = [][]string{{"site.yml"}}
+			}), want)
+		})
+	}
 }

@@ -36,5 +36,8 @@ func nameOwner(ctx context.Context, o *hostrecord.Options, names []string, f *fl
 			o.Sources[i] = namer.Name(ctx, name)
 		}
 	}
+	if len(f.Playbooks) > 0 {
+		o.Origin = namer.Project(ctx, f.Files)
+	}
 	o.FormerSources = recipeid.Former(o.Run.Sources, func(i int) bool { return isRecipe(i) && catalog.IsPath(names[i]) })
 }

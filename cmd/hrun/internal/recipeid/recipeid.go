@@ -1,4 +1,4 @@
-// Package recipeid names the Go recipes of a run, for the claims in the host record.
+// Package recipeid names the Go recipes of a run, and the project of its playbooks, for the claims in the host record.
 //
 // Invariant: no name stands for two recipes, since a prune of one would remove the files of the other. A recipe
 // should also keep its name in every checkout; where it does not, a prune only keeps more.
@@ -7,6 +7,7 @@ package recipeid
 import (
 	"cmp"
 	"context"
+	"io/fs"
 	"net/url"
 	"os"
 	"os/exec"
@@ -54,22 +55,54 @@ func (n Namer) isBuiltIn(typed string) bool {
 	return reflect.TypeOf(r.Defaults).PkgPath() == gotool.Hrun+"/recipes/"+name
 }
 
-// place returns where a package is: relative to the inventory, unless that is outside its git repository and
-// the repository has an origin.
+// Project returns what tells the playbooks in Root from those of other projects that use one of the inventories,
+// and so have the same name in the host record. It returns "" if the inventories are the project's own.
+func (n Namer) Project(ctx context.Context, inventories []string) string {
+	i := slices.IndexFunc(inventories, n.mayBeShared)
+	if i < 0 {
+		return ""
+	}
+	n.Inventory = inventories[i]
+	return n.place(ctx, n.Root)
+}
+
+// mayBeShared reports whether an inventory is outside the project. Without a repository that only matters for
+// a link, since the claims go by the path from the inventory to the playbook anyway.
+func (n Namer) mayBeShared(inventory string) bool {
+	info, err := os.Lstat(filepath.Clean(inventory))
+	if err != nil { // such as a list of hosts
+		return false
+	}
+	target := paths.Real(inventory)
+	top, inRepository := paths.Repository(n.Root)
+	if inRepository {
+		return !belongsTo(top, target)
+	}
+	return info.Mode()&fs.ModeSymlink != 0 && !filepath.IsLocal(relative(n.Root, target))
+}
+
+// place returns where a directory is: relative to the inventory, unless that is outside its git repository.
+// It is then known by the repository's origin, or else by its absolute path.
 func (n Namer) place(ctx context.Context, dir string) string {
 	base := n.Root
 	if n.Inventory != "" {
 		base = paths.FirstDir([]string{paths.Real(n.Inventory)})
 	}
-	origin := ""
 	top, inRepository := paths.Repository(dir)
-	if inRepository && !filepath.IsLocal(relative(top, base)) {
-		origin = originOf(ctx, top)
-	}
-	if origin == "" {
+	if !inRepository || belongsTo(top, base) {
 		return relative(base, dir)
 	}
+	origin := originOf(ctx, top)
+	if origin == "" {
+		return dir
+	}
 	return origin + " " + relative(top, dir)
+}
+
+// belongsTo reports whether a path is in the repository at top, and not in one of its submodules.
+func belongsTo(top, name string) bool {
+	own, found := paths.Repository(name)
+	return found && own == top
 }
 
 func relative(base, dir string) string {
@@ -80,16 +113,22 @@ func relative(base, dir string) string {
 	return name
 }
 
-// originOf returns the address of a repository's origin, or "". It leaves out the login, which may differ in each job.
+// originOf returns the server and the path of a repository's origin, or "". It leaves out the protocol, the port
+// and the login, which differ between clones.
 func originOf(ctx context.Context, top string) string {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
 	out, _ := exec.CommandContext(ctx, "git", "-C", top, "config", "--get", "remote.origin.url").Output() // it fails if there is none
 	address := strings.TrimSpace(string(out))
-	if u, err := url.Parse(address); err == nil && u.Host != "" {
-		address = u.Host + u.Path
+	server, name, hasColon := strings.Cut(address, ":")
+	if hasColon && !strings.HasPrefix(name, "//") { // as in git@example.com:shop
+		address = "ssh://" + server + "/" + strings.TrimPrefix(name, "/")
 	}
-	return strings.TrimSuffix(address, ".git")
+	u, err := url.Parse(address)
+	if err == nil && u.Host != "" {
+		address = strings.ToLower(u.Hostname()) + u.Path
+	}
+	return strings.TrimSuffix(strings.TrimRight(address, "/"), ".git")
 }
 
 // Former returns the lists of names under which earlier releases may have known a run: as typed, and with its

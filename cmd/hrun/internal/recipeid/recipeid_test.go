@@ -1,11 +1,9 @@
 package recipeid_test
 
 import (
-	"os"
 	"os/exec"
 	"slices"
 	"testing"
-	"testing/fstest"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/catalog"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/recipeid"
@@ -14,27 +12,77 @@ import (
 	"github.com/hrun-dev/hrun/recipes/playbook"
 )
 
-func TestEachPackageHasOneName(t *testing.T) {
+// projects returns a directory with an inventory, and with projects that use it or have it as a submodule.
+func projects(t *testing.T) string {
 	top := paths.Real(t.TempDir())
-	files := fstest.MapFS{"hosts": {}, "r.go": {}, "web/r.go": {}, "db/r.go": {}, "build1/deploy/r.go": {}, "build2/deploy/r.go": {}, "blog/deploy/r.go": {}}
-	if err := os.CopyFS(top, files); err != nil {
-		t.Fatal(err)
-	}
-	setup := exec.Command("sh", "-ec", `ln -s ../hosts web/hosts; ln -s ../hosts db/hosts
-clone() { git init -q "$1"; git -C "$1" remote add origin "$2"; }
-clone build1 https://job:1@git.example/shop.git; clone build2 https://job:2@git.example/shop; clone blog https://git.example/blog`)
+	setup := exec.Command("sh", "-ec", `
+mkdir web db
+touch hosts
+ln -s ../hosts web/hosts
+ln -s ../hosts db/hosts
+clone() {
+	git init -q "$1"
+	git init -q "$1/submodule"
+	mkdir "$1/deploy"
+	touch "$1/own" "$1/submodule/hosts"
+	ln -s ../hosts "$1/link"
+	[ -z "$2" ] || git -C "$1" remote add origin "$2"
+}
+clone build1 https://job:1@git.example/ops/shop.git
+clone build2 https://job:2@git.example/ops/shop/
+clone laptop git@git.example:ops/shop.git
+clone desktop ssh://git@Git.example:2222/ops/shop
+clone blog https://git.example/ops/blog
+clone draft1
+clone draft2`)
 	setup.Dir = top
-	if out, err := setup.CombinedOutput(); err != nil {
+	out, err := setup.CombinedOutput()
+	if err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
+	return top
+}
+
+func TestProjectsThatShareAnInventoryDiffer(t *testing.T) {
+	top := projects(t)
+	t.Chdir(top)
+	project := func(dir string, inventories ...string) string {
+		return recipeid.Namer{Root: top + "/" + dir}.Project(t.Context(), inventories)
+	}
+	for _, inventory := range []string{"/../hosts", "/link", "/submodule", "/submodule/hosts"} {
+		of := func(dir string) string { return project(dir, "a,b", dir+"/own", dir+inventory) }
+		for _, clone := range []string{"build1", "build2", "laptop", "desktop"} {
+			if of(clone) != "git.example/ops/shop ." {
+				t.Errorf("with %s, %s is %q", inventory, clone, of(clone))
+			}
+		}
+		names := []string{"", of("laptop"), of("blog"), of("draft1"), of("draft2")}
+		if len(slices.Compact(slices.Sorted(slices.Values(names)))) != len(names) {
+			t.Errorf("with %s, the projects are %q", inventory, names)
+		}
+	}
+	if project("web", "web/hosts") == project("db", "db/hosts") {
+		t.Error("two directories with a link to the inventory are one project")
+	}
+	for dir, inventory := range map[string]string{"blog": "blog/own", "blog/deploy": "blog/own", "web": "hosts", "db": "a,b"} {
+		if project(dir, inventory) != "" {
+			t.Errorf("%s with %s has lost its earlier claims", dir, inventory)
+		}
+	}
+}
+
+func TestEachPackageHasOneName(t *testing.T) {
+	top := projects(t)
 	type run struct{ dir, typed, inventory string }
 	recipeOf := map[string]string{}
 	for recipe, runs := range map[string][]run{
-		"root": {{".", ".", "hosts"}, {"web", "..", "../hosts"}},
-		"web":  {{".", "./web", "hosts"}, {".", "./web/", "hosts"}, {".", top + "/web", "hosts"}, {"web", ".", "../hosts"}, {"web", ".", "hosts"}},
-		"db":   {{"db", ".", "../hosts"}, {"db", ".", "hosts"}},
-		"shop": {{"build1", "./deploy", "../hosts"}, {"build2", "./deploy", "../hosts"}},
-		"blog": {{"blog", "./deploy", "../hosts"}},
+		"root":   {{".", ".", "hosts"}, {"web", "..", "../hosts"}},
+		"web":    {{".", "./web", "hosts"}, {".", "./web/", "hosts"}, {".", top + "/web", "hosts"}, {"web", ".", "../hosts"}, {"web", ".", "hosts"}},
+		"db":     {{"db", ".", "../hosts"}, {"db", ".", "hosts"}},
+		"shop":   {{"build1", "./deploy", "../hosts"}, {"build2", "./deploy", "../hosts"}},
+		"blog":   {{"blog", "./deploy", "../hosts"}, {"blog", "./deploy", "submodule/hosts"}},
+		"draft1": {{"draft1", "./deploy", "submodule/hosts"}},
+		"draft2": {{"draft2", "./deploy", "submodule/hosts"}},
 	} {
 		var names []string
 		for _, r := range runs {
