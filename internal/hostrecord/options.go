@@ -12,12 +12,16 @@ type Options struct {
 	Run  Run
 	Root string // the project's directory on the control node
 
-	// Sources own the run's claims. They are those of Run, with a name for each Go recipe that no other has. Nil means
-	// those of Run.
+	// Sources own the run's claims. They are those of Run, with a name for each Go recipe that does not depend on
+	// how it was typed. Nil means those of Run.
 	Sources []string
 
 	// FormerSources are the lists to which earlier releases may have given the claims of such a run.
 	FormerSources [][]string
+
+	// Place is where the run's Go recipes are; it is empty for hrun's own. Two recipes may have one name, so a prune
+	// only removes what has been claimed from the same place.
+	Place string
 
 	// Origin tells the project from others that share its inventory, and so its name. It is empty if the inventory
 	// is the project's own.

@@ -225,9 +225,9 @@ func (u *use) replaces(c claim) bool {
 func (d *Description) confirmed(c, earlier claim, u *use) claim {
 	c.changed = !isPath(c.Resource) && (earlier.changed || u.changed)
 	c.variants = earlier.variants
-	if !slices.Contains(c.variants, d.Variant) {
+	if !slices.Contains(c.variants, d.variant()) {
 		latest := c.variants[max(len(c.variants)-maxVariants+1, 0):]
-		c.variants = append(slices.Clone(latest), d.Variant)
+		c.variants = append(slices.Clone(latest), d.variant())
 	}
 	return c
 }

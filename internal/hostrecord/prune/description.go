@@ -81,6 +81,9 @@ type Description struct {
 	// claim is only released by a variant that has once described it.
 	Variant Key
 
+	// Place is [hostrecord.Options.Place]. It counts as a part of the variant.
+	Place string
+
 	owner   string                              // starts the names of its files of claims
 	managed map[string]map[effect.Resource]*use // by the inventory name of the machine
 	needed  map[effect.Resource]bool            // on any of those machines
@@ -90,6 +93,14 @@ type Description struct {
 	doubts   map[Key]bool
 	patterns map[string]bool
 	awaited  map[any][]Key
+}
+
+// variant returns what the run leaves in [claim.variants].
+func (d *Description) variant() Key {
+	if d.Place == "" {
+		return d.Variant
+	}
+	return KeyOf(d.Variant.String(), d.Place)
 }
 
 // use is how a run manages one resource.

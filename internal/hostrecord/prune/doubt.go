@@ -38,10 +38,12 @@ func (d *Description) doubtOf(c claim) doubt {
 		return doubt{reason: "the variables of its task may not have been loaded"}
 	case d.inDoubt(c):
 		return doubt{reason: "its task may only have been left out"}
-	case !slices.Contains(c.variants, d.Variant):
-		return doubt{reason: "it is from a run with other extra variables or facts"}
+	case slices.Contains(c.variants, d.variant()):
+		return doubt{}
+	case d.Place != "":
+		return doubt{reason: "it is from a run with other extra variables or facts, or from another directory, program or release of hrun"}
 	}
-	return doubt{}
+	return doubt{reason: "it is from a run with other extra variables or facts"}
 }
 
 // releases reports whether a claim has lapsed, provided that nothing describes its resource.

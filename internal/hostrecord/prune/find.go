@@ -148,8 +148,8 @@ func (s *search) lapseOf(f file, c claim) lapse {
 		return lapse{doubt: doubt{reason: claimedByOthers, routine: true}}
 	}
 	l := lapse{doubt: f.owner.doubtOf(c), changed: c.changed, hasTask: f.owner.hasTask(c)}
-	if f.isFormer {
-		l.reason = cmp.Or(l.reason, ofFormerOwner)
+	if f.isFormer && !l.routine {
+		l.reason = ofFormerOwner
 	}
 	if f.isHere && mayBeLeftover(s.Record, c) && !isRemoved(s.Record, c) {
 		l.makers = []origin{originOf(s.Record, c)}

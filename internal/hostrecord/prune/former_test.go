@@ -24,6 +24,7 @@ func inDirectory(name string) func(*settings) {
 	return func(s *settings) {
 		typedAsDot(s)
 		s.record.Sources = []string{name}
+		s.record.Place = name
 		s.record.FormerSources = [][]string{{"."}}
 	}
 }
@@ -41,6 +42,19 @@ func TestRecipesThatAreTypedAlikeKeepTheirFiles(t *testing.T) {
 	l.apply(inDirectory("web"))
 	l.writing("db")
 	l.expect("pruned", l.prunedIn("db"), "")
+}
+
+func TestRecipesWithOneNameKeepTheirFiles(t *testing.T) {
+	const doubt = "it is from a run with other extra variables or facts, or from another directory, program or release of hrun"
+	at := func(place string) func(*settings) { return func(s *settings) { s.record.Place = place } }
+	l := newLab(t)
+	l.writing("web")
+	l.apply(at("web"))
+	l.writing("db")
+	before := l.tree()
+	l.apply(at("db"), prunes, consents)
+	l.expect("pruned", missing(before, l.tree()), "")
+	l.expect("listed", l.listed(at("db")), "web ("+doubt+")")
 }
 
 func TestClaimsOfAnEarlierReleaseGoToTheirRecipes(t *testing.T) {

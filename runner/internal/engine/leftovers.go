@@ -84,6 +84,7 @@ func (r *run) settleLeftovers(ctx context.Context, done []*recipes.Stage, facts 
 	r.fleet.CloseBook(func(host string, d *prune.Description) {
 		d.Incomplete = d.Incomplete || isPartial
 		d.Variant = variant(hosts, host, factsKey)
+		d.Place = r.engine.HostRecord.Place
 	})
 	if !r.engine.Check {
 		r.fleet.StoreClaims(ctx)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/catalog"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
@@ -28,16 +29,20 @@ func nameProject(o *hostrecord.Options, names []string, f *flags.Inventory) {
 
 // nameOwner follows [nameProject], and says to whom the run's claims belong.
 func nameOwner(ctx context.Context, o *hostrecord.Options, names []string, f *flags.Inventory, c catalog.Catalog) {
-	namer := recipeid.Namer{Catalog: c, Inventory: paths.FirstExisting(f.Files), Root: o.Root, Program: recipeid.Program(c)}
+	namer := recipeid.Namer{Catalog: c, Inventories: f.Files, Root: o.Root, Program: recipeid.Running(c)}
 	isRecipe := func(i int) bool { return !slices.Contains(f.Playbooks, names[i]) }
 	o.Sources = slices.Clone(o.Run.Sources)
+	var places []string
 	for i, name := range names {
 		if isRecipe(i) {
 			o.Sources[i] = namer.Name(ctx, name)
+			places = append(places, namer.Place(name))
 		}
 	}
+	slices.Sort(places)
+	o.Place = strings.TrimSpace(strings.Join(places, "\n"))
 	if len(f.Playbooks) > 0 {
-		o.Origin = namer.Project(ctx, f.Files)
+		o.Origin = namer.Project(ctx)
 	}
-	o.FormerSources = recipeid.Former(o.Run.Sources, func(i int) bool { return isRecipe(i) && catalog.IsPath(names[i]) })
+	o.FormerSources = namer.Former(o.Run.Sources, func(i int) bool { return isRecipe(i) && catalog.IsPath(names[i]) })
 }

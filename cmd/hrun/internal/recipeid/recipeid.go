@@ -1,7 +1,8 @@
-// Package recipeid names the Go recipes of a run, and the project of its playbooks, for the claims in the host record.
+// Package recipeid tells whose claims a run makes in the host record, so that a prune never removes the files of
+// another recipe or project.
 //
-// Invariant: no name stands for two recipes, since a prune of one would remove the files of the other. A recipe
-// should also keep its name in every checkout; where it does not, a prune only keeps more.
+// A name should be the same in every checkout, so two Go recipes may share one, as two clones of a template do.
+// Their [Namer.Place] still differs, and a prune only names what was claimed from another place.
 package recipeid
 
 import (
@@ -10,60 +11,78 @@ import (
 	"io/fs"
 	"net/url"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"reflect"
-	"runtime"
-	"runtime/debug"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/catalog"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/gotool"
 	"github.com/hrun-dev/hrun/internal/localos/paths"
 )
 
-// Namer names the recipes of one run.
+// Namer names the recipes of one run. Its methods take a recipe as it was typed.
 type Namer struct {
-	Catalog   catalog.Catalog
-	Inventory string // its first file or directory; may be empty
-	Root      string // the project's directory, which then takes the place of the inventory
-	Program   string // see [Program]
+	Catalog     catalog.Catalog
+	Inventories []string // as typed; may be empty
+	Root        string   // the project's directory, which takes their place if none is a path
+	Program     Program
 }
 
-// Name returns the name of a recipe, given as it was typed. One of hrun's own stays as it is. Any other has
-// no slash, and a prefix that the names of earlier releases lack.
+// Name returns the name of a Go recipe. One of hrun's own stays as it is. Any other has no slash, and a prefix
+// that the names of earlier releases lack.
 func (n Namer) Name(ctx context.Context, typed string) string {
 	if catalog.IsPath(typed) {
-		return "package " + url.PathEscape(n.place(ctx, paths.Real(typed)))
+		return "package " + url.PathEscape(n.address(ctx, paths.Real(typed)))
 	}
-	if n.Program == "" || n.isBuiltIn(typed) {
+	r, _ := n.Catalog.Find(typed) // the run has found it
+	source := packageOf(r)
+	if n.Program.Path == "" || source == builtInPackage(r.Name) {
 		return typed
 	}
-	return "program " + url.PathEscape(n.Program+" "+typed)
+	if source == "main" || strings.HasPrefix(source, gotool.Hrun+"/") {
+		source = ""
+	}
+	return "program " + url.PathEscape(cmp.Or(source, n.Program.Path)+" "+typed)
 }
 
-// isBuiltIn reports whether a user's program offers one of hrun's recipes under its usual name.
-func (n Namer) isBuiltIn(typed string) bool {
-	r, err := n.Catalog.Find(typed)
-	if err != nil || r.Defaults == nil {
-		return false
+// packageOf returns the import path of a recipe's type, or "".
+func packageOf(r catalog.Recipe) string {
+	if r.Defaults == nil {
+		return ""
 	}
-	name, _, _ := strings.Cut(r.Name, "@")
+	t := reflect.TypeOf(r.Defaults)
+	if t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	return t.PkgPath()
+}
+
+// builtInPackage returns the import path that a recipe of that name has if it is one of hrun's own.
+func builtInPackage(name string) string {
+	name, _, _ = strings.Cut(name, "@")
 	name, _, _ = strings.Cut(name, "/")
-	return reflect.TypeOf(r.Defaults).PkgPath() == gotool.Hrun+"/recipes/"+name
+	return gotool.Hrun + "/recipes/" + name
+}
+
+// Place returns where a Go recipe is, as seen from the inventories. It returns "" for one that comes with hrun.
+func (n Namer) Place(typed string) string {
+	switch {
+	case catalog.IsPath(typed):
+		return n.fromInventories(paths.Real(typed))
+	case n.Program.File != "":
+		return n.Program.Path + " " + n.fromInventories(n.Program.File)
+	}
+	return n.Program.Path
 }
 
 // Project returns what tells the playbooks in Root from those of other projects that use one of the inventories,
 // and so have the same name in the host record. It returns "" if the inventories are the project's own.
-func (n Namer) Project(ctx context.Context, inventories []string) string {
-	i := slices.IndexFunc(inventories, n.mayBeShared)
-	if i < 0 {
+func (n Namer) Project(ctx context.Context) string {
+	if !slices.ContainsFunc(n.Inventories, n.mayBeShared) {
 		return ""
 	}
-	n.Inventory = inventories[i]
-	return n.place(ctx, n.Root)
+	return n.address(ctx, n.Root)
 }
 
 // mayBeShared reports whether an inventory is outside the project. Without a repository that only matters for
@@ -81,16 +100,13 @@ func (n Namer) mayBeShared(inventory string) bool {
 	return info.Mode()&fs.ModeSymlink != 0 && !filepath.IsLocal(relative(n.Root, target))
 }
 
-// place returns where a directory is: relative to the inventory, unless that is outside its git repository.
+// address returns a directory as seen from the inventories, unless one of them is outside its git repository.
 // It is then known by the repository's origin, or else by its absolute path.
-func (n Namer) place(ctx context.Context, dir string) string {
-	base := n.Root
-	if n.Inventory != "" {
-		base = paths.FirstDir([]string{paths.Real(n.Inventory)})
-	}
+func (n Namer) address(ctx context.Context, dir string) string {
 	top, inRepository := paths.Repository(dir)
-	if !inRepository || belongsTo(top, base) {
-		return relative(base, dir)
+	isOutside := func(base string) bool { return !belongsTo(top, base) }
+	if !inRepository || !slices.ContainsFunc(n.bases(), isOutside) {
+		return n.fromInventories(dir)
 	}
 	origin := originOf(ctx, top)
 	if origin == "" {
@@ -99,78 +115,34 @@ func (n Namer) place(ctx context.Context, dir string) string {
 	return origin + " " + relative(top, dir)
 }
 
-// belongsTo reports whether a path is in the repository at top, and not in one of its submodules.
-func belongsTo(top, name string) bool {
-	own, found := paths.Repository(name)
-	return found && own == top
+// fromInventories returns the paths that lead from the inventories to a file or directory.
+func (n Namer) fromInventories(name string) string {
+	var ways []string
+	for _, base := range n.bases() {
+		ways = append(ways, relative(base, name))
+	}
+	slices.Sort(ways)
+	return strings.Join(ways, "\n")
 }
 
-func relative(base, dir string) string {
-	name, err := filepath.Rel(base, dir)
+// bases returns the directories of the inventories, behind any links.
+func (n Namer) bases() (dirs []string) {
+	for _, name := range n.Inventories {
+		dir := paths.FirstDir([]string{paths.Real(name)})
+		if dir != "" {
+			dirs = append(dirs, dir)
+		}
+	}
+	if len(dirs) == 0 {
+		return []string{n.Root}
+	}
+	return dirs
+}
+
+func relative(base, name string) string {
+	way, err := filepath.Rel(base, name)
 	if err != nil {
-		return dir
+		return name
 	}
-	return name
-}
-
-// originOf returns the server and the path of a repository's origin, or "". It leaves out the protocol, the port
-// and the login, which differ between clones.
-func originOf(ctx context.Context, top string) string {
-	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
-	defer cancel()
-	out, _ := exec.CommandContext(ctx, "git", "-C", top, "config", "--get", "remote.origin.url").Output() // it fails if there is none
-	address := strings.TrimSpace(string(out))
-	server, name, hasColon := strings.Cut(address, ":")
-	if hasColon && !strings.HasPrefix(name, "//") { // as in git@example.com:shop
-		address = "ssh://" + server + "/" + strings.TrimPrefix(name, "/")
-	}
-	u, err := url.Parse(address)
-	if err == nil && u.Host != "" {
-		address = strings.ToLower(u.Hostname()) + u.Path
-	}
-	return strings.TrimSuffix(strings.TrimRight(address, "/"), ".git")
-}
-
-// Former returns the lists of names under which earlier releases may have known a run: as typed, and with its
-// directories absolute, as in a saved plan, or relative to the working directory. The sources are as typed,
-// and isPackage tells those that are directories.
-func Former(sources []string, isPackage func(i int) bool) [][]string {
-	absolute := slices.Clone(sources)
-	fromHere := slices.Clone(sources)
-	for i, name := range sources {
-		if isPackage(i) {
-			absolute[i] = paths.Real(name)
-			fromHere[i] = relative(paths.Real("."), absolute[i])
-		}
-	}
-	return [][]string{sources, absolute, fromHere}
-}
-
-// Program returns what tells a user's program from others. It returns "" for hrun, and for what that has compiled.
-func Program(c catalog.Catalog) string {
-	info, known := debug.ReadBuildInfo()
-	c.Compile = false // a user's program may compile too
-	switch {
-	case !known || c.MayRecompile() || strings.HasPrefix(info.Path, gotool.Hrun+"/"):
-		return ""
-	case info.Path == "command-line-arguments": // as with "go run main.go"
-		return mainFile()
-	}
-	return info.Path
-}
-
-// mainFile returns the source file of the function main or, if its absolute path is not known, the executable.
-func mainFile() string {
-	callers := make([]uintptr, 256)
-	frames := runtime.CallersFrames(callers[:runtime.Callers(0, callers)])
-	for {
-		frame, more := frames.Next()
-		if frame.Function == "main.main" && filepath.IsAbs(frame.File) {
-			return frame.File
-		}
-		if !more {
-			executable, _ := os.Executable() // it only fails without /proc
-			return cmp.Or(executable, os.Args[0])
-		}
-	}
+	return way
 }

@@ -3,6 +3,7 @@ package recipeid_test
 import (
 	"os/exec"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/catalog"
@@ -17,7 +18,7 @@ func projects(t *testing.T) string {
 	top := paths.Real(t.TempDir())
 	setup := exec.Command("sh", "-ec", `
 mkdir web db
-touch hosts
+touch hosts web/own db/own
 ln -s ../hosts web/hosts
 ln -s ../hosts db/hosts
 clone() {
@@ -46,8 +47,9 @@ clone draft2`)
 func TestProjectsThatShareAnInventoryDiffer(t *testing.T) {
 	top := projects(t)
 	t.Chdir(top)
+	t.Setenv("GIT_DIR", top+"/blog/.git") // as in a hook
 	project := func(dir string, inventories ...string) string {
-		return recipeid.Namer{Root: top + "/" + dir}.Project(t.Context(), inventories)
+		return recipeid.Namer{Root: top + "/" + dir, Inventories: inventories}.Project(t.Context())
 	}
 	for _, inventory := range []string{"/../hosts", "/link", "/submodule", "/submodule/hosts"} {
 		of := func(dir string) string { return project(dir, "a,b", dir+"/own", dir+inventory) }
@@ -76,18 +78,20 @@ func TestEachPackageHasOneName(t *testing.T) {
 	type run struct{ dir, typed, inventory string }
 	recipeOf := map[string]string{}
 	for recipe, runs := range map[string][]run{
-		"root":   {{".", ".", "hosts"}, {"web", "..", "../hosts"}},
-		"web":    {{".", "./web", "hosts"}, {".", "./web/", "hosts"}, {".", top + "/web", "hosts"}, {"web", ".", "../hosts"}, {"web", ".", "hosts"}},
-		"db":     {{"db", ".", "../hosts"}, {"db", ".", "hosts"}},
-		"shop":   {{"build1", "./deploy", "../hosts"}, {"build2", "./deploy", "../hosts"}},
-		"blog":   {{"blog", "./deploy", "../hosts"}, {"blog", "./deploy", "submodule/hosts"}},
-		"draft1": {{"draft1", "./deploy", "submodule/hosts"}},
-		"draft2": {{"draft2", "./deploy", "submodule/hosts"}},
+		"root":                     {{".", ".", "hosts"}, {"web", "..", "../hosts"}},
+		"web":                      {{".", "./web", "hosts"}, {".", "./web/", "hosts"}, {".", top + "/web", "hosts"}, {"web", ".", "../hosts"}, {"web", ".", "hosts"}},
+		"db":                       {{"db", ".", "../hosts"}, {"db", ".", "hosts"}},
+		"web with two inventories": {{"web", ".", "own ../hosts"}, {"web", ".", "../hosts own"}},
+		"db with two inventories":  {{"db", ".", "own ../hosts"}},
+		"shop":                     {{"build1", "./deploy", "../hosts"}, {"build2", "./deploy", "../hosts"}},
+		"blog":                     {{"blog", "./deploy", "../hosts"}, {"blog", "./deploy", "submodule/hosts"}},
+		"draft1":                   {{"draft1", "./deploy", "submodule/hosts"}},
+		"draft2":                   {{"draft2", "./deploy", "submodule/hosts"}},
 	} {
 		var names []string
 		for _, r := range runs {
 			t.Chdir(top + "/" + r.dir)
-			names = append(names, recipeid.Namer{Inventory: r.inventory}.Name(t.Context(), r.typed))
+			names = append(names, recipeid.Namer{Inventories: strings.Fields(r.inventory)}.Name(t.Context(), r.typed))
 		}
 		if len(slices.Compact(slices.Clone(names))) != 1 {
 			t.Errorf("%s has the names %q", recipe, names)
@@ -99,22 +103,60 @@ func TestEachPackageHasOneName(t *testing.T) {
 	}
 }
 
-func TestOnlyBuiltInRecipesAreTheSameInTwoPrograms(t *testing.T) {
-	c := catalog.Catalog{Recipes: []catalog.Recipe{{Name: "hapx", Defaults: hapx.Recipe{}}, {Name: "deploy", Defaults: playbook.Playbook{}}}}
-	for typed, want := range map[string]bool{"hapx": true, "deploy": false} {
-		shop := recipeid.Namer{Catalog: c, Program: "example.com/shop"}.Name(t.Context(), typed)
-		blog := recipeid.Namer{Catalog: c, Program: "example.com/blog"}.Name(t.Context(), typed)
-		if (shop == blog) != want || (shop == typed) != want {
-			t.Errorf("%s is %q and %q", typed, shop, blog)
-		}
+func TestClonesOfOneRepositoryDifferInPlace(t *testing.T) {
+	t.Chdir(projects(t))
+	shared := recipeid.Namer{Inventories: []string{"hosts"}}
+	if shared.Place("./build1/deploy") == shared.Place("./build2/deploy") {
+		t.Error("they have one place")
+	}
+	withOwn := func(clone string) string {
+		return recipeid.Namer{Inventories: []string{clone + "/own"}}.Place("./" + clone + "/deploy")
+	}
+	if withOwn("build1") != withOwn("build2") {
+		t.Error("with an inventory of their own, one cannot prune for the other")
 	}
 }
 
-func TestPlanKnowsTheFormerNameOfItsCheck(t *testing.T) {
-	top := paths.Real(t.TempDir())
-	t.Chdir(top)
-	former := recipeid.Former([]string{"site.yml", top}, func(i int) bool { return i == 1 })
-	if !slices.ContainsFunc(former, func(names []string) bool { return slices.Equal(names, []string{"site.yml", "."}) }) {
-		t.Errorf("the former names are %q", former)
+func TestRecipesOfTwoPrograms(t *testing.T) {
+	c := catalog.Catalog{Recipes: []catalog.Recipe{{Name: "hapx", Defaults: hapx.Recipe{}}, {Name: "deploy", Defaults: playbook.Playbook{}}}}
+	shop := recipeid.Namer{Catalog: c, Program: recipeid.Program{Path: "example.com/shop"}}
+	blog := recipeid.Namer{Catalog: c, Program: recipeid.Program{Path: "example.com/blog"}}
+	for typed, isBuiltIn := range map[string]bool{"hapx": true, "deploy": false} {
+		inShop, inBlog := shop.Name(t.Context(), typed), blog.Name(t.Context(), typed)
+		if (inShop == inBlog) != isBuiltIn || (inShop == typed) != isBuiltIn {
+			t.Errorf("%s is %q and %q", typed, inShop, inBlog)
+		}
+		if shop.Place(typed) == blog.Place(typed) {
+			t.Errorf("%s has one place in both", typed)
+		}
+	}
+	shop.Program = recipeid.Program{Path: "deploy", File: "/shop/main.go"}
+	blog.Program = recipeid.Program{Path: "deploy", File: "/blog/main.go"}
+	if shop.Place("deploy") == blog.Place("deploy") {
+		t.Error("two modules of one name have one place")
+	}
+	place := recipeid.Namer{Catalog: c}.Place("hapx")
+	if place != "" {
+		t.Errorf("hrun's own recipe has the place %q, which its earlier claims lack", place)
+	}
+}
+
+func TestFormerNames(t *testing.T) {
+	top := projects(t)
+	t.Chdir(top + "/web")
+	n := recipeid.Namer{Root: top, Catalog: catalog.Catalog{Recipes: []catalog.Recipe{{Name: "hapx", Defaults: hapx.Recipe{}}}}}
+	for typed, want := range map[string][]string{
+		".":          {".", top + "/web", "web"},
+		top + "/web": {".", top + "/web", "web"}, // as in a saved plan
+		"./hapx":     {top + "/web/hapx", "web/hapx"},
+	} {
+		var got []string
+		for _, names := range n.Former([]string{"site.yml", typed}, func(i int) bool { return i == 1 }) {
+			got = append(got, names[1])
+		}
+		slices.Sort(got)
+		if !slices.Equal(slices.Compact(got), want) {
+			t.Errorf("%s was known as %q", typed, got)
+		}
 	}
 }
