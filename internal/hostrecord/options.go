@@ -12,20 +12,16 @@ type Options struct {
 	Run  Run
 	Root string // the project's directory on the control node
 
-	// Sources own the run's claims. They are those of Run, with a name for each Go recipe that does not depend on
-	// how it was typed. Nil means those of Run.
+	// Sources own the run's claims. They are those of Run, with more exact names for Go recipes, and with what tells
+	// the project from others of its name. Nil means those of Run.
 	Sources []string
 
 	// FormerSources are the lists to which earlier releases may have given the claims of such a run.
 	FormerSources [][]string
 
-	// Place is where the run's Go recipes are; it is empty for hrun's own. Two recipes may have one name, so a prune
-	// only removes what has been claimed from the same place.
+	// Place is where the run's Go recipes are. It is empty for those of the hrun command itself. Two recipes may have
+	// one name, so a prune does not remove what is still claimed from another place.
 	Place string
-
-	// Origin tells the project from others that share its inventory, and so its name. It is empty if the inventory
-	// is the project's own.
-	Origin string
 
 	Always bool // the run is recorded on all hosts, whatever [Variable] says
 	Prune  bool // it also removes leftovers
@@ -52,12 +48,4 @@ func (o Options) For(host inventory.Host) (run Run, recorded bool) {
 	run = o.Run
 	run.Project = cmp.Or(setting.Project, run.Project)
 	return run, setting.On || o.Always
-}
-
-// OriginFor returns the Origin if the host names the project. A project without a name is distinct as it is.
-func (o Options) OriginFor(host inventory.Host) string {
-	if SettingOf(host).Project == "" {
-		return ""
-	}
-	return o.Origin
 }

@@ -12,29 +12,41 @@ import (
 
 // A file of claims has its version, a line for each claim, and an end:
 //
-//	claims 1
-//	KIND FLAGS TASK WITHIN LIKE VARIANTS "NAME"
+//	claims 2
+//	KIND FLAGS TASK WITHIN LIKE VARIANTS PLACES "NAME"
 //	end
 //
 // Keys are hexadecimal, and commas join those of a list. FLAGS has "v" for [Maker.Varies], "c" for changed,
 // and "r" if WITHIN ends with [Maker.Role]. "-" stands for nothing. The name is quoted as in Go.
+// Version 1 has no PLACES.
 const (
-	header  = "claims 1\n"
+	header1 = "claims 1\n"
+	header  = "claims 2\n"
 	trailer = "end\n"
 )
 
-// maxVariants is how many variants a claim remembers.
-const maxVariants = 8
+// maxKeys is how many variants a claim remembers, and how many places.
+const maxKeys = 8
+
+// withKey returns the variants or places of a claim with one more, which may replace the oldest.
+func withKey(keys []Key, k Key) []Key {
+	if slices.Contains(keys, k) {
+		return keys
+	}
+	latest := keys[max(len(keys)-maxKeys+1, 0):]
+	return append(slices.Clone(latest), k)
+}
 
 // claim says that a task has described a resource.
 type claim struct {
 	effect.Resource
 	Maker
 	variants []Key // of the runs that have, the latest last
+	places   []Key // from which they have; nil for a claim of version 1
 	changed  bool  // one of them has changed it; not set for a path, since the record knows better
 }
 
-func (c claim) line() string {
+func (c claim) line(withPlaces bool) string {
 	flags := "-"
 	if c.Varies {
 		flags += "v"
@@ -47,7 +59,11 @@ func (c claim) line() string {
 		flags += "r"
 		within = append(slices.Clip(within), c.Role)
 	}
-	return fmt.Sprintf("%s %s %s %s %s %s %+q\n", c.Kind, flags, c.Task, joinKeys(within), joinKeys(c.Like), joinKeys(c.variants), c.Name)
+	lists := []string{c.Task.String(), joinKeys(within), joinKeys(c.Like), joinKeys(c.variants)}
+	if withPlaces {
+		lists = append(lists, joinKeys(c.places))
+	}
+	return fmt.Sprintf("%s %s %s %+q\n", c.Kind, flags, strings.Join(lists, " "), c.Name)
 }
 
 func joinKeys(keys []Key) string {
@@ -61,14 +77,14 @@ func joinKeys(keys []Key) string {
 	return strings.Join(words, ",")
 }
 
-// formatClaims returns the same text for the same claims, in any order.
-func formatClaims(claims []claim) string {
+// formatClaims returns the same text for the same claims, in any order. The first line selects the version.
+func formatClaims(first string, claims []claim) string {
 	lines := make([]string, len(claims))
 	for i, c := range claims {
-		lines[i] = c.line()
+		lines[i] = c.line(first != header1)
 	}
 	slices.Sort(lines)
-	return header + strings.Join(slices.Compact(lines), "") + trailer
+	return first + strings.Join(slices.Compact(lines), "") + trailer
 }
 
 var (
@@ -78,7 +94,12 @@ var (
 
 // parseClaims fails unless it can read every line, since a missing claim would not protect its path.
 func parseClaims(text string) ([]claim, error) {
+	lists := 5
 	body, isKnown := strings.CutPrefix(text, header)
+	if !isKnown {
+		lists = 4
+		body, isKnown = strings.CutPrefix(text, header1)
+	}
 	body, isWhole := strings.CutSuffix(strings.TrimRight(body, "\n")+"\n", trailer)
 	switch {
 	case !isKnown && isWhole && strings.HasPrefix(text, "claims "):
@@ -88,7 +109,7 @@ func parseClaims(text string) ([]claim, error) {
 	}
 	var claims []claim
 	for line := range strings.Lines(body) {
-		c, ok := parseClaim(strings.TrimSuffix(line, "\n"))
+		c, ok := parseClaim(strings.TrimSuffix(line, "\n"), lists)
 		if !ok {
 			return nil, errDamaged
 		}
@@ -97,19 +118,20 @@ func parseClaims(text string) ([]claim, error) {
 	return claims, nil
 }
 
-func parseClaim(line string) (c claim, ok bool) {
-	fields := strings.SplitN(line, " ", 7)
-	if len(fields) != 7 {
+// parseClaim reads a line with that many lists of keys between its flags and its name.
+func parseClaim(line string, count int) (c claim, ok bool) {
+	fields := strings.SplitN(line, " ", count+3)
+	if len(fields) != count+3 {
 		return claim{}, false
 	}
-	var lists [4][]Key
-	for i := range lists {
+	var lists [5][]Key
+	for i := range count {
 		lists[i], ok = parseKeys(fields[2+i])
 		if !ok {
 			return claim{}, false
 		}
 	}
-	name, err := strconv.Unquote(fields[6])
+	name, err := strconv.Unquote(fields[count+2])
 	if err != nil || len(lists[0]) != 1 {
 		return claim{}, false
 	}
@@ -119,6 +141,7 @@ func parseClaim(line string) (c claim, ok bool) {
 		c.Within = c.Within[:last]
 	}
 	c.variants = lists[3]
+	c.places = lists[4]
 	c.changed = strings.Contains(fields[1], "c")
 	c.Resource, ok = normalized(effect.Resource{Kind: effect.Kind(fields[0]), Name: name})
 	return c, ok

@@ -81,7 +81,7 @@ type Description struct {
 	// claim is only released by a variant that has once described it.
 	Variant Key
 
-	// Place is [hostrecord.Options.Place]. It counts as a part of the variant.
+	// Place is [hostrecord.Options.Place]. A claim is only released by the last place that has described it.
 	Place string
 
 	owner   string                              // starts the names of its files of claims
@@ -95,13 +95,7 @@ type Description struct {
 	awaited  map[any][]Key
 }
 
-// variant returns what the run leaves in [claim.variants].
-func (d *Description) variant() Key {
-	if d.Place == "" {
-		return d.Variant
-	}
-	return KeyOf(d.Variant.String(), d.Place)
-}
+func (d *Description) placeKey() Key { return KeyOf(d.Place) }
 
 // use is how a run manages one resource.
 type use struct {

@@ -27,6 +27,28 @@ func (d *Description) hasTask(c claim) bool { return d.ran[c.Task] || d.doubts[c
 
 // doubtOf returns the doubt about a claim.
 func (d *Description) doubtOf(c claim) doubt {
+	own := d.doubtOfTask(c)
+	switch {
+	case own.routine:
+		return own
+	case len(d.otherPlaces(c)) > 0:
+		return doubt{reason: "it has been applied from another directory or program, which may still need it"}
+	case c.places == nil && d.Place != "":
+		return doubt{reason: ofFormerOwner}
+	}
+	return own
+}
+
+// otherPlaces returns those that still claim a resource, apart from the run's own.
+func (d *Description) otherPlaces(c claim) []Key {
+	return slices.DeleteFunc(slices.Clone(c.places), func(k Key) bool { return k == d.placeKey() })
+}
+
+// hasDropped reports whether the run's own code has dropped a claim, provided that nothing describes its resource.
+func (d *Description) hasDropped(c claim) bool { return d.doubtOfTask(c) == doubt{} }
+
+// doubtOfTask returns the doubt about a claim, as if the run's place were the only one.
+func (d *Description) doubtOfTask(c claim) doubt {
 	isUnseen := func(k Key) bool { return (k == Interpreted || k == Included) && d.doubts[k] }
 	mayBeLeftOut := d.doubts[c.Task] || slices.ContainsFunc(c.Within, isUnseen)
 	switch {
@@ -38,12 +60,10 @@ func (d *Description) doubtOf(c claim) doubt {
 		return doubt{reason: "the variables of its task may not have been loaded"}
 	case d.inDoubt(c):
 		return doubt{reason: "its task may only have been left out"}
-	case slices.Contains(c.variants, d.variant()):
-		return doubt{}
-	case d.Place != "":
-		return doubt{reason: "it is from a run with other extra variables or facts, or from another directory, program or release of hrun"}
+	case !slices.Contains(c.variants, d.Variant):
+		return doubt{reason: "it is from a run with other extra variables or facts"}
 	}
-	return doubt{reason: "it is from a run with other extra variables or facts"}
+	return doubt{}
 }
 
 // releases reports whether a claim has lapsed, provided that nothing describes its resource.

@@ -103,8 +103,8 @@ func (s *search) readRun(b *Book) {
 			}
 		}
 	}
-	for name := range s.Record.Claims { // its delegated tasks may all have been left out
-		if d, _ := b.ownerOf(name); d != nil {
+	for name, text := range s.Record.Claims { // its delegated tasks may all have been left out
+		if d, _ := b.ownerOf(name, text); d != nil {
 			maps.Copy(s.described, d.needed)
 		}
 	}

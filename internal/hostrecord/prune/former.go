@@ -1,7 +1,7 @@
 package prune
 
 import (
-	"cmp"
+	"strings"
 
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -17,11 +17,14 @@ const ofFormerOwner = "an earlier release of hrun has claimed it, and may have t
 // AddFormerScope adds a scope that earlier releases may have had for the run. Call it before [Book.Of].
 func (b *Book) AddFormerScope(scope []string) { b.formerScopes = append(b.formerScopes, scope) }
 
-// ownerOf returns the owner of a file of claims if that takes part in the run, and otherwise nil.
-func (b *Book) ownerOf(fileName string) (d *Description, isFormer bool) {
+// ownerOf returns the owner of a file of claims if that takes part in the run, and otherwise nil. A former name
+// may be the present name of another recipe or project, so it only counts until this release has stored claims under it.
+func (b *Book) ownerOf(fileName, text string) (d *Description, isFormer bool) {
 	owner := fileName[:min(len(fileName), digestLength)]
-	d = cmp.Or(b.byOwner[owner], b.byFormerOwner[owner])
-	return d, d != b.byOwner[owner]
+	if b.byOwner[owner] != nil || strings.HasPrefix(text, header) {
+		return b.byOwner[owner], false
+	}
+	return b.byFormerOwner[owner], b.byFormerOwner[owner] != nil
 }
 
 // takeOver returns the former claims for what the run describes, and the scripts that remove them from their files.
@@ -38,7 +41,7 @@ func (d *Description) takeOver(s Site, former []file) (moved []claim, rewrites [
 			}
 		}
 		if len(left) < len(f.claims) || f.err == errDamaged {
-			rewrites = append(rewrites, writeClaims(f.name, formatClaims(left)))
+			rewrites = append(rewrites, writeClaims(f.name, formatClaims(header1, left)))
 		}
 	}
 	return moved, rewrites

@@ -19,6 +19,13 @@ func (l *lab) writing(names ...string) {
 // typedAsDot is a run of an earlier release, started in the directory of its recipe.
 func typedAsDot(s *settings) { s.record.Run.Sources = []string{"."} }
 
+// applyAsEarlierRelease applies the recipe as [typedAsDot], with claims of version 1.
+func (l *lab) applyAsEarlierRelease() {
+	l.Helper()
+	l.apply(typedAsDot)
+	l.run(hostrecord.Enter + `sed -i -e 's/^claims 2/claims 1/' -e 's/ [^ ]* "/ "/' claims/*`)
+}
+
 // inDirectory is such a run of this release.
 func inDirectory(name string) func(*settings) {
 	return func(s *settings) {
@@ -45,25 +52,41 @@ func TestRecipesThatAreTypedAlikeKeepTheirFiles(t *testing.T) {
 }
 
 func TestRecipesWithOneNameKeepTheirFiles(t *testing.T) {
-	const doubt = "it is from a run with other extra variables or facts, or from another directory, program or release of hrun"
+	const doubt = " (it has been applied from another directory or program, which may still need it)"
 	at := func(place string) func(*settings) { return func(s *settings) { s.record.Place = place } }
 	l := newLab(t)
-	l.writing("web")
+	l.writing("common")
 	l.apply(at("web"))
-	l.writing("db")
+	l.writing("common", "db")
+	l.apply(at("db"))
 	before := l.tree()
+
+	l.writing("db")
 	l.apply(at("db"), prunes, consents)
-	l.expect("pruned", missing(before, l.tree()), "")
-	l.expect("listed", l.listed(at("db")), "web ("+doubt+")")
+	l.expect("pruned by the first that drops it", missing(before, l.tree()), "")
+	l.expect("listed", l.listed(at("db")), "common"+doubt)
+	l.apply(at("web"), prunes, consents)
+	l.expect("pruned by the last", missing(before, l.tree()), "common")
+}
+
+func TestFormerNameMayBeInUse(t *testing.T) {
+	l := newLab(t)
+	l.writing("common")
+	l.apply(typedAsDot)
+	l.writing("common", "db")
+	l.apply(inDirectory("db"))
+	l.writing("db")
+	l.expect("listed", l.listed(inDirectory("db")), "")
+	l.expect("pruned", l.prunedIn("db"), "")
 }
 
 func TestClaimsOfAnEarlierReleaseGoToTheirRecipes(t *testing.T) {
 	const doubt = "an earlier release of hrun has claimed it, and may have taken another recipe or project for this one"
 	l := newLab(t)
 	l.writing("web", "gone")
-	l.apply(typedAsDot)
+	l.applyAsEarlierRelease()
 	l.writing("db", "later")
-	l.apply(typedAsDot)
+	l.applyAsEarlierRelease()
 
 	l.expect("pruned at first", l.prunedIn("db"), "")
 	l.writing("web")
@@ -81,28 +104,9 @@ func TestClaimsOfAnEarlierReleaseGoToTheirRecipes(t *testing.T) {
 func TestDamagedClaimsOfAnEarlierReleaseAreRepaired(t *testing.T) {
 	l := newLab(t)
 	l.writing("web", "later")
-	l.apply(typedAsDot)
+	l.applyAsEarlierRelease()
 	l.run(hostrecord.Enter + `for f in claims/*; do echo damaged >"$f"; done`)
 	l.apply(inDirectory("web"))
 	l.writing("web")
 	l.expect("listed", l.listed(inDirectory("web")), "later")
-}
-
-func TestOnlyANamedProjectGoesByItsOrigin(t *testing.T) {
-	for record, want := range map[string]string{
-		"shop": "bob (an earlier release of hrun has claimed it, and may have taken another recipe or project for this one)",
-		"true": "bob",
-	} {
-		t.Run(record, func(t *testing.T) {
-			l := newLab(t)
-			l.extra = []string{"hrun_record=" + record}
-			l.tasks(`{FILE({{ item }}), loop: [alice, bob]}`)
-			l.apply()
-			l.tasks(`{FILE({{ item }}), loop: [alice]}`)
-			l.expect("listed", l.listed(func(s *settings) {
-				s.record.Origin = "git.example/shop"
-				s.record.FormerSources = [][]string{{"site.yml"}}
-			}), want)
-		})
-	}
 }

@@ -28,10 +28,9 @@ import (
 
 // hostRecord is the record of one host during a run.
 type hostRecord struct {
-	host   *Host
-	on     bool
-	run    hostrecord.Run
-	origin string // see [hostrecord.Options.OriginFor]
+	host *Host
+	on   bool
+	run  hostrecord.Run
 
 	accounts []*accountRecord // that it has worked in
 	warned   bool
@@ -54,7 +53,6 @@ func newHostRecord(h *Host) hostRecord {
 		return r
 	}
 	r.run, r.on = o.For(h.inventory)
-	r.origin = o.OriginFor(h.inventory)
 	return r
 }
 

@@ -3,15 +3,19 @@ package apply
 import (
 	"cmp"
 	"context"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/catalog"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/recipeid"
+	"github.com/hrun-dev/hrun/internal/config/roster"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/localos/paths"
+	"github.com/hrun-dev/hrun/inventory"
 )
 
 // nameProject tells the records of the hosts which recipes and playbooks a run has. The project is in the
@@ -28,8 +32,15 @@ func nameProject(o *hostrecord.Options, names []string, f *flags.Inventory) {
 }
 
 // nameOwner follows [nameProject], and says to whom the run's claims belong.
-func nameOwner(ctx context.Context, o *hostrecord.Options, names []string, f *flags.Inventory, c catalog.Catalog) {
+func nameOwner(ctx context.Context, in *invocation.Invocation, names []string, f *flags.Inventory, inv *inventory.Inventory) {
+	o := &in.HostRecord
+	c := in.Config.Catalog
 	namer := recipeid.Namer{Catalog: c, Inventories: f.Files, Root: o.Root, Program: recipeid.Running(c)}
+	namer.Warn = func(warning string) {
+		if slices.ContainsFunc(roster.Hosts(inv), func(h inventory.Host) bool { return hostrecord.SettingOf(h).On }) {
+			in.Warn(warning)
+		}
+	}
 	isRecipe := func(i int) bool { return !slices.Contains(f.Playbooks, names[i]) }
 	o.Sources = slices.Clone(o.Run.Sources)
 	var places []string
@@ -41,8 +52,24 @@ func nameOwner(ctx context.Context, o *hostrecord.Options, names []string, f *fl
 	}
 	slices.Sort(places)
 	o.Place = strings.TrimSpace(strings.Join(places, "\n"))
-	if len(f.Playbooks) > 0 {
-		o.Origin = namer.Project(ctx)
+	origin := namer.Origin(ctx, filesThatNameProject(inv))
+	if origin != "" {
+		o.Sources = append(o.Sources, origin)
 	}
 	o.FormerSources = namer.Former(o.Run.Sources, func(i int) bool { return isRecipe(i) && catalog.IsPath(names[i]) })
+}
+
+// filesThatNameProject returns those in which hosts get a name for [hostrecord.Variable].
+func filesThatNameProject(inv *inventory.Inventory) []string {
+	r := roster.Unwrap(inv.Roster(inventory.Host{}))
+	files := map[string]bool{}
+	hosts := roster.Hosts(inv)
+	for i := range hosts {
+		file := r.Written(&hosts[i], hostrecord.Variable).Place.File
+		if !files[file] && hostrecord.SettingOf(hosts[i]).Project != "" {
+			files[file] = true
+		}
+	}
+	isMissing := func(file string) bool { return paths.FirstExisting([]string{file}) == "" } // as for -e
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(files)), isMissing)
 }

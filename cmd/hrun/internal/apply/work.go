@@ -107,7 +107,7 @@ func prepare(ctx context.Context, in *invocation.Invocation, f *applyFlags, name
 	}
 	w.out.Open = func() output.Reporter { return f.output.Reporter(ctx, in, shown) }
 	nameProject(&in.HostRecord, names, &f.inventory)
-	nameOwner(ctx, &in.HostRecord, names, &f.inventory, in.Config.Catalog)
+	nameOwner(ctx, in, names, &f.inventory, inv)
 	in.HostRecord.Prune = f.prune
 	in.HostRecord.PrunePaths = f.prunePaths
 	if f.listing() || durable.WorkerOf(ctx) != nil { // the client keeps the record

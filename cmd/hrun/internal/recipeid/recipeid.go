@@ -1,16 +1,14 @@
-// Package recipeid tells whose claims a run makes in the host record, so that a prune never removes the files of
+// Package recipeid tells whose claims a run makes in the host record, since a prune must not remove the files of
 // another recipe or project.
 //
 // A name should be the same in every checkout, so two Go recipes may share one, as two clones of a template do.
-// Their [Namer.Place] still differs, and a prune only names what was claimed from another place.
+// Their [Namer.Place] usually still differs, and a prune only names what is claimed from another place.
 package recipeid
 
 import (
 	"cmp"
 	"context"
-	"io/fs"
 	"net/url"
-	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -27,6 +25,7 @@ type Namer struct {
 	Inventories []string // as typed; may be empty
 	Root        string   // the project's directory, which takes their place if none is a path
 	Program     Program
+	Warn        func(string) // is called if git fails
 }
 
 // Name returns the name of a Go recipe. One of hrun's own stays as it is. Any other has no slash, and a prefix
@@ -65,7 +64,8 @@ func builtInPackage(name string) string {
 	return gotool.Hrun + "/recipes/" + name
 }
 
-// Place returns where a Go recipe is, as seen from the inventories. It returns "" for one that comes with hrun.
+// Place returns where a Go recipe is, as seen from the inventories. It returns "" for those of the hrun
+// command itself.
 func (n Namer) Place(typed string) string {
 	switch {
 	case catalog.IsPath(typed):
@@ -76,43 +76,45 @@ func (n Namer) Place(typed string) string {
 	return n.Program.Path
 }
 
-// Project returns what tells the playbooks in Root from those of other projects that use one of the inventories,
-// and so have the same name in the host record. It returns "" if the inventories are the project's own.
-func (n Namer) Project(ctx context.Context) string {
-	if !slices.ContainsFunc(n.Inventories, n.mayBeShared) {
+// Origin returns a further source that tells the project from others with the same name in the host record. That
+// name is set in the files. It returns "" if they are all the project's own.
+func (n Namer) Origin(ctx context.Context, files []string) string {
+	i := slices.IndexFunc(files, n.mayBeShared)
+	if i < 0 {
 		return ""
 	}
-	return n.address(ctx, n.Root)
+	origin := relative(filepath.Dir(paths.Real(files[i])), n.Root)
+	top, inRepository := paths.Repository(n.Root)
+	if inRepository {
+		origin = n.originOf(ctx, top)
+	}
+	return "origin " + url.PathEscape(origin)
 }
 
-// mayBeShared reports whether an inventory is outside the project. Without a repository that only matters for
-// a link, since the claims go by the path from the inventory to the playbook anyway.
-func (n Namer) mayBeShared(inventory string) bool {
-	info, err := os.Lstat(filepath.Clean(inventory))
-	if err != nil { // such as a list of hosts
-		return false
-	}
-	target := paths.Real(inventory)
+// mayBeShared reports whether a file is outside the project. Without a repository, the claims go by the path from
+// the inventory to the playbook, so the directory around an inventory counts as inside.
+func (n Namer) mayBeShared(file string) bool {
+	target := paths.Real(file)
 	top, inRepository := paths.Repository(n.Root)
 	if inRepository {
 		return !belongsTo(top, target)
 	}
-	return info.Mode()&fs.ModeSymlink != 0 && !filepath.IsLocal(relative(n.Root, target))
+	inside := []string{n.Root}
+	for _, inventory := range n.Inventories {
+		inside = append(inside, paths.Real(filepath.Dir(paths.Abs(inventory))))
+	}
+	return !slices.ContainsFunc(inside, func(dir string) bool { return filepath.IsLocal(relative(dir, target)) })
 }
 
 // address returns a directory as seen from the inventories, unless one of them is outside its git repository.
-// It is then known by the repository's origin, or else by its absolute path.
+// It is then known by the repository's origin and its path in that.
 func (n Namer) address(ctx context.Context, dir string) string {
 	top, inRepository := paths.Repository(dir)
 	isOutside := func(base string) bool { return !belongsTo(top, base) }
 	if !inRepository || !slices.ContainsFunc(n.bases(), isOutside) {
 		return n.fromInventories(dir)
 	}
-	origin := originOf(ctx, top)
-	if origin == "" {
-		return dir
-	}
-	return origin + " " + relative(top, dir)
+	return n.originOf(ctx, top) + " " + relative(top, dir)
 }
 
 // fromInventories returns the paths that lead from the inventories to a file or directory.

@@ -26,7 +26,7 @@ clone() {
 	git init -q "$1/submodule"
 	mkdir "$1/deploy"
 	touch "$1/own" "$1/submodule/hosts"
-	ln -s ../hosts "$1/link"
+	ln -s "$PWD/hosts" "$1/link"
 	[ -z "$2" ] || git -C "$1" remote add origin "$2"
 }
 clone build1 https://job:1@git.example/ops/shop.git
@@ -35,7 +35,9 @@ clone laptop git@git.example:ops/shop.git
 clone desktop ssh://git@Git.example:2222/ops/shop
 clone blog https://git.example/ops/blog
 clone draft1
-clone draft2`)
+clone draft2
+clone web/work ../repo.git
+clone db/work ../repo.git`)
 	setup.Dir = top
 	out, err := setup.CombinedOutput()
 	if err != nil {
@@ -44,32 +46,42 @@ clone draft2`)
 	return top
 }
 
-func TestProjectsThatShareAnInventoryDiffer(t *testing.T) {
+func TestProjectsThatShareTheirNameDiffer(t *testing.T) {
 	top := projects(t)
 	t.Chdir(top)
 	t.Setenv("GIT_DIR", top+"/blog/.git") // as in a hook
-	project := func(dir string, inventories ...string) string {
-		return recipeid.Namer{Root: top + "/" + dir, Inventories: inventories}.Project(t.Context())
+	origin := func(dir string, files ...string) string {
+		return recipeid.Namer{Root: top + "/" + dir, Inventories: files}.Origin(t.Context(), files)
 	}
-	for _, inventory := range []string{"/../hosts", "/link", "/submodule", "/submodule/hosts"} {
-		of := func(dir string) string { return project(dir, "a,b", dir+"/own", dir+inventory) }
+	for _, file := range []string{"/../hosts", "/link", "/submodule/hosts"} {
+		of := func(dir string) string { return origin(dir, dir+"/own", dir+file) }
 		for _, clone := range []string{"build1", "build2", "laptop", "desktop"} {
-			if of(clone) != "git.example/ops/shop ." {
-				t.Errorf("with %s, %s is %q", inventory, clone, of(clone))
+			if of(clone) != "origin git.example%2Fops%2Fshop" {
+				t.Errorf("with %s, %s has %q", file, clone, of(clone))
 			}
 		}
-		names := []string{"", of("laptop"), of("blog"), of("draft1"), of("draft2")}
+		names := []string{"", of("laptop"), of("blog"), of("draft1"), of("draft2"), of("web/work"), of("db/work")}
 		if len(slices.Compact(slices.Sorted(slices.Values(names)))) != len(names) {
-			t.Errorf("with %s, the projects are %q", inventory, names)
+			t.Errorf("with %s, the origins are %q", file, names)
 		}
 	}
-	if project("web", "web/hosts") == project("db", "db/hosts") {
+	if origin("web", "web/hosts") == origin("db", "db/hosts") {
 		t.Error("two directories with a link to the inventory are one project")
 	}
-	for dir, inventory := range map[string]string{"blog": "blog/own", "blog/deploy": "blog/own", "web": "hosts", "db": "a,b"} {
-		if project(dir, inventory) != "" {
-			t.Errorf("%s with %s has lost its earlier claims", dir, inventory)
+	for dir, file := range map[string]string{"blog": "blog/own", "blog/deploy": "blog/own", "web": "hosts"} {
+		if origin(dir, file) != "" {
+			t.Errorf("%s with %s has lost its earlier claims", dir, file)
 		}
+	}
+}
+
+func TestMissingGitWarns(t *testing.T) {
+	top := projects(t)
+	t.Setenv("PATH", t.TempDir())
+	var got string
+	recipeid.Namer{Root: top + "/blog", Warn: func(text string) { got = text }}.Origin(t.Context(), []string{top + "/hosts"})
+	if !strings.Contains(got, "leftovers may be missed") {
+		t.Errorf("the warning is %q", got)
 	}
 }
 
@@ -144,11 +156,10 @@ func TestRecipesOfTwoPrograms(t *testing.T) {
 func TestFormerNames(t *testing.T) {
 	top := projects(t)
 	t.Chdir(top + "/web")
-	n := recipeid.Namer{Root: top, Catalog: catalog.Catalog{Recipes: []catalog.Recipe{{Name: "hapx", Defaults: hapx.Recipe{}}}}}
+	n := recipeid.Namer{Root: top}
 	for typed, want := range map[string][]string{
 		".":          {".", top + "/web", "web"},
 		top + "/web": {".", top + "/web", "web"}, // as in a saved plan
-		"./hapx":     {top + "/web/hapx", "web/hapx"},
 	} {
 		var got []string
 		for _, names := range n.Former([]string{"site.yml", typed}, func(i int) bool { return i == 1 }) {

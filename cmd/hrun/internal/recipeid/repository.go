@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/localos/paths"
 )
 
@@ -17,21 +18,36 @@ func belongsTo(top, name string) bool {
 	return found && own == top
 }
 
-// originOf returns the server and the path of a repository's origin, or "". It leaves out the protocol, the port
-// and the login, which differ between clones.
-func originOf(ctx context.Context, top string) string {
+// originOf returns the address of a repository's origin, or else its own directory.
+func (n Namer) originOf(ctx context.Context, top string) string {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
-	gitDir := "--git-dir=" + filepath.Join(top, ".git")                                                           // unlike -C, it overrides the GIT_DIR of a hook
-	out, _ := exec.CommandContext(ctx, "git", gitDir, "config", "--local", "--get", "remote.origin.url").Output() // it fails if there is none
+	gitDir := "--git-dir=" + filepath.Join(top, ".git") // unlike -C, it overrides the GIT_DIR of a hook
+	out, err := exec.CommandContext(ctx, "git", gitDir, "config", "--local", "--default=", "--get", "remote.origin.url").Output()
+	if err != nil {
+		n.Warn(warning.HostRecord.Labelf("leftovers may be missed, because git cannot tell the origin of %s: %v", top, err))
+	}
 	address := strings.TrimSpace(string(out))
+	if address == "" {
+		return top
+	}
+	return strings.TrimSuffix(strings.TrimRight(canonical(top, address), "/"), ".git")
+}
+
+// canonical returns the address of a remote without the protocol, the port and the login, which differ between clones.
+func canonical(top, address string) string {
 	server, name, hasColon := strings.Cut(address, ":")
-	if hasColon && !strings.HasPrefix(name, "//") { // as in git@example.com:shop
+	switch {
+	case filepath.IsAbs(address):
+		return address
+	case !hasColon:
+		return filepath.Join(top, address)
+	case !strings.HasPrefix(name, "//"): // as in git@example.com:shop
 		address = "ssh://" + server + "/" + strings.TrimPrefix(name, "/")
 	}
 	u, err := url.Parse(address)
-	if err == nil && u.Host != "" {
-		address = strings.ToLower(u.Hostname()) + u.Path
+	if err != nil {
+		return address
 	}
-	return strings.TrimSuffix(strings.TrimRight(address, "/"), ".git")
+	return strings.ToLower(u.Hostname()) + u.Path
 }
