@@ -59,17 +59,18 @@ func nameOwner(ctx context.Context, in *invocation.Invocation, names []string, f
 	o.FormerSources = namer.Former(o.Run.Sources, func(i int) bool { return isRecipe(i) && catalog.IsPath(names[i]) })
 }
 
-// filesThatNameProject returns those in which hosts get a name for [hostrecord.Variable].
+// filesThatNameProject returns those in which hosts get a name for [hostrecord.Variable]. A file of -e does
+// not count, since it is for one run and may be temporary.
 func filesThatNameProject(inv *inventory.Inventory) []string {
 	r := roster.Unwrap(inv.Roster(inventory.Host{}))
 	files := map[string]bool{}
 	hosts := roster.Hosts(inv)
 	for i := range hosts {
-		file := r.Written(&hosts[i], hostrecord.Variable).Place.File
-		if !files[file] && hostrecord.SettingOf(hosts[i]).Project != "" {
-			files[file] = true
+		place := r.Written(&hosts[i], hostrecord.Variable).Place
+		if !place.Extra && !files[place.File] && hostrecord.SettingOf(hosts[i]).Project != "" {
+			files[place.File] = true
 		}
 	}
-	isMissing := func(file string) bool { return paths.FirstExisting([]string{file}) == "" } // as for -e
+	isMissing := func(file string) bool { return paths.FirstExisting([]string{file}) == "" } // as for a program's inventory
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(files)), isMissing)
 }
