@@ -12,8 +12,7 @@ type Options struct {
 	Run  Run
 	Root string // the project's directory on the control node
 
-	// Sources own the run's claims. They are those of Run, with more exact names for Go recipes, and with what tells
-	// the project from others of its name. Nil means those of Run.
+	// Sources own the run's claims. They are those of Run, with more exact names for Go recipes. Nil means those of Run.
 	Sources []string
 
 	// FormerSources are the lists to which earlier releases may have given the claims of such a run.
@@ -22,6 +21,9 @@ type Options struct {
 	// Place is where the run's Go recipes are. It is empty for those of the hrun command itself. Two recipes may have
 	// one name, so a prune does not remove what is still claimed from another place.
 	Place string
+
+	// Origin returns what tells a host's project from others of its name, or "". It may be nil. Hosts call it concurrently.
+	Origin func(host inventory.Host) string
 
 	Always bool // the run is recorded on all hosts, whatever [Variable] says
 	Prune  bool // it also removes leftovers

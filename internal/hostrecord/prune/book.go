@@ -29,9 +29,14 @@ func NewBook(scope ...string) *Book {
 	return &Book{scope: scope, byOwner: map[string]*Description{}, byFormerOwner: map[string]*Description{}, byMachine: map[string][]*Description{}}
 }
 
-// Of returns the description of a host, which belongs to a project. Hosts may call it at the same time.
-func (b *Book) Of(project, host string) *Description {
-	owner := digest(project, host, digest(b.scope...))
+// Of returns the description of a host, which belongs to a project. The origin tells that from other projects
+// of its name, and may be empty. Hosts may call it at the same time.
+func (b *Book) Of(project, origin, host string) *Description {
+	scope := b.scope
+	if origin != "" {
+		scope = append(slices.Clip(scope), "origin "+origin)
+	}
+	owner := digest(project, host, digest(scope...))
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.byOwner[owner] == nil {
@@ -102,7 +107,7 @@ func (b *Book) files(s Site) (all []file) {
 		}
 		f := file{name: name, isHere: name[digestLength:] == machine}
 		f.claims, f.err = parseClaims(s.Record.Claims[name])
-		f.owner, f.isFormer = b.ownerOf(name, s.Record.Claims[name])
+		f.owner, f.isFormer = b.ownerOf(name[:digestLength], f.claims)
 		all = append(all, f)
 	}
 	return all
@@ -166,8 +171,8 @@ func (b *Book) storeClaims(s Site) sh.Script {
 	var writes, releases []sh.Script
 	for d, f := range stored {
 		moved, rewrites := d.takeOver(s, former[d])
-		text := formatClaims(header, d.renew(s, slices.Concat(moved, f.claims), elsewhere))
-		isCurrent := text == formatClaims(header, f.claims) && f.err == nil && rewrites == nil
+		text := formatClaims(d.renew(s, slices.Concat(moved, f.claims), elsewhere))
+		isCurrent := text == formatClaims(f.claims) && f.err == nil && rewrites == nil
 		if !isCurrent && f.err != errNewer {
 			writes = append(writes, writeClaims(f.name, text))
 			releases = append(releases, rewrites...)
@@ -198,8 +203,10 @@ func (d *Description) renew(s Site, old []claim, elsewhere map[effect.Resource]b
 			if !u.replaces(c) && d.inDoubt(c) {
 				claims = append(claims, d.confirmed(c, c, u))
 			}
-		case len(d.otherPlaces(c)) > 0 && d.hasDropped(c) && mayBeLeftover(s.Record, c):
-			c.places = d.otherPlaces(c) // so that the last place can release it
+		case len(d.otherPlaces(c)) > 0 && (elsewhere[c.Resource] || mayBeLeftover(s.Record, c)):
+			if d.hasDropped(c) {
+				c.places = d.otherPlaces(c) // so that the last place can release it
+			}
 			claims = append(claims, c)
 		case elsewhere[c.Resource] && d.releases(c): // so that the last owner can release it
 		case d.inDoubt(c) || mayBeLeftover(s.Record, c):

@@ -12,16 +12,17 @@ import (
 
 // A file of claims has its version, a line for each claim, and an end:
 //
-//	claims 2
-//	KIND FLAGS TASK WITHIN LIKE VARIANTS PLACES "NAME"
+//	claims 1
+//	KIND FLAGS TASK WITHIN LIKE VARIANTS "NAME"
 //	end
 //
 // Keys are hexadecimal, and commas join those of a list. FLAGS has "v" for [Maker.Varies], "c" for changed,
-// and "r" if WITHIN ends with [Maker.Role]. "-" stands for nothing. The name is quoted as in Go.
-// Version 1 has no PLACES.
+// "r" if WITHIN ends with [Maker.Role], and one "p" for each place at the end of VARIANTS. "-" stands for
+// nothing. The name is quoted as in Go.
+//
+// Places have no field of their own, since earlier releases would then stop storing claims, without a warning.
 const (
-	header1 = "claims 1\n"
-	header  = "claims 2\n"
+	header  = "claims 1\n"
 	trailer = "end\n"
 )
 
@@ -42,11 +43,11 @@ type claim struct {
 	effect.Resource
 	Maker
 	variants []Key // of the runs that have, the latest last
-	places   []Key // from which they have; nil for a claim of version 1
+	places   []Key // from which they have; empty if an earlier release has written the claim
 	changed  bool  // one of them has changed it; not set for a path, since the record knows better
 }
 
-func (c claim) line(withPlaces bool) string {
+func (c claim) line() string {
 	flags := "-"
 	if c.Varies {
 		flags += "v"
@@ -59,11 +60,9 @@ func (c claim) line(withPlaces bool) string {
 		flags += "r"
 		within = append(slices.Clip(within), c.Role)
 	}
-	lists := []string{c.Task.String(), joinKeys(within), joinKeys(c.Like), joinKeys(c.variants)}
-	if withPlaces {
-		lists = append(lists, joinKeys(c.places))
-	}
-	return fmt.Sprintf("%s %s %s %+q\n", c.Kind, flags, strings.Join(lists, " "), c.Name)
+	flags += strings.Repeat("p", len(c.places))
+	variants := slices.Concat(c.variants, c.places)
+	return fmt.Sprintf("%s %s %s %s %s %s %+q\n", c.Kind, flags, c.Task, joinKeys(within), joinKeys(c.Like), joinKeys(variants), c.Name)
 }
 
 func joinKeys(keys []Key) string {
@@ -77,14 +76,14 @@ func joinKeys(keys []Key) string {
 	return strings.Join(words, ",")
 }
 
-// formatClaims returns the same text for the same claims, in any order. The first line selects the version.
-func formatClaims(first string, claims []claim) string {
+// formatClaims returns the same text for the same claims, in any order.
+func formatClaims(claims []claim) string {
 	lines := make([]string, len(claims))
 	for i, c := range claims {
-		lines[i] = c.line(first != header1)
+		lines[i] = c.line()
 	}
 	slices.Sort(lines)
-	return first + strings.Join(slices.Compact(lines), "") + trailer
+	return header + strings.Join(slices.Compact(lines), "") + trailer
 }
 
 var (
@@ -94,12 +93,7 @@ var (
 
 // parseClaims fails unless it can read every line, since a missing claim would not protect its path.
 func parseClaims(text string) ([]claim, error) {
-	lists := 5
 	body, isKnown := strings.CutPrefix(text, header)
-	if !isKnown {
-		lists = 4
-		body, isKnown = strings.CutPrefix(text, header1)
-	}
 	body, isWhole := strings.CutSuffix(strings.TrimRight(body, "\n")+"\n", trailer)
 	switch {
 	case !isKnown && isWhole && strings.HasPrefix(text, "claims "):
@@ -109,7 +103,7 @@ func parseClaims(text string) ([]claim, error) {
 	}
 	var claims []claim
 	for line := range strings.Lines(body) {
-		c, ok := parseClaim(strings.TrimSuffix(line, "\n"), lists)
+		c, ok := parseClaim(strings.TrimSuffix(line, "\n"))
 		if !ok {
 			return nil, errDamaged
 		}
@@ -118,20 +112,19 @@ func parseClaims(text string) ([]claim, error) {
 	return claims, nil
 }
 
-// parseClaim reads a line with that many lists of keys between its flags and its name.
-func parseClaim(line string, count int) (c claim, ok bool) {
-	fields := strings.SplitN(line, " ", count+3)
-	if len(fields) != count+3 {
+func parseClaim(line string) (c claim, ok bool) {
+	fields := strings.SplitN(line, " ", 7)
+	if len(fields) != 7 {
 		return claim{}, false
 	}
-	var lists [5][]Key
-	for i := range count {
+	var lists [4][]Key
+	for i := range lists {
 		lists[i], ok = parseKeys(fields[2+i])
 		if !ok {
 			return claim{}, false
 		}
 	}
-	name, err := strconv.Unquote(fields[count+2])
+	name, err := strconv.Unquote(fields[6])
 	if err != nil || len(lists[0]) != 1 {
 		return claim{}, false
 	}
@@ -140,8 +133,12 @@ func parseClaim(line string, count int) (c claim, ok bool) {
 		c.Role = c.Within[last]
 		c.Within = c.Within[:last]
 	}
-	c.variants = lists[3]
-	c.places = lists[4]
+	variants := len(lists[3]) - strings.Count(fields[1], "p")
+	if variants < 0 {
+		return claim{}, false
+	}
+	c.variants = lists[3][:variants]
+	c.places = lists[3][variants:]
 	c.changed = strings.Contains(fields[1], "c")
 	c.Resource, ok = normalized(effect.Resource{Kind: effect.Kind(fields[0]), Name: name})
 	return c, ok

@@ -33,7 +33,7 @@ func (d *Description) doubtOf(c claim) doubt {
 		return own
 	case len(d.otherPlaces(c)) > 0:
 		return doubt{reason: "it has been applied from another directory or program, which may still need it"}
-	case c.places == nil && d.Place != "":
+	case len(c.places) == 0 && d.Place != "":
 		return doubt{reason: ofFormerOwner}
 	}
 	return own

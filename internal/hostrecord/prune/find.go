@@ -103,9 +103,9 @@ func (s *search) readRun(b *Book) {
 			}
 		}
 	}
-	for name, text := range s.Record.Claims { // its delegated tasks may all have been left out
-		if d, _ := b.ownerOf(name, text); d != nil {
-			maps.Copy(s.described, d.needed)
+	for _, f := range b.files(s.Site) { // its delegated tasks may all have been left out
+		if f.owner != nil {
+			maps.Copy(s.described, f.owner.needed)
 		}
 	}
 }

@@ -1,7 +1,7 @@
 package prune
 
 import (
-	"strings"
+	"slices"
 
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -17,11 +17,11 @@ const ofFormerOwner = "an earlier release of hrun has claimed it, and may have t
 // AddFormerScope adds a scope that earlier releases may have had for the run. Call it before [Book.Of].
 func (b *Book) AddFormerScope(scope []string) { b.formerScopes = append(b.formerScopes, scope) }
 
-// ownerOf returns the owner of a file of claims if that takes part in the run, and otherwise nil. A former name
-// may be the present name of another recipe or project, so it only counts until this release has stored claims under it.
-func (b *Book) ownerOf(fileName, text string) (d *Description, isFormer bool) {
-	owner := fileName[:min(len(fileName), digestLength)]
-	if b.byOwner[owner] != nil || strings.HasPrefix(text, header) {
+// ownerOf returns the owner of some claims if that takes part in the run, and otherwise nil. A former name may be
+// the present name of another recipe or project, so it only counts until this release stores claims under it.
+func (b *Book) ownerOf(owner string, claims []claim) (d *Description, isFormer bool) {
+	isInUse := slices.ContainsFunc(claims, func(c claim) bool { return len(c.places) > 0 })
+	if b.byOwner[owner] != nil || isInUse {
 		return b.byOwner[owner], false
 	}
 	return b.byFormerOwner[owner], b.byFormerOwner[owner] != nil
@@ -41,7 +41,7 @@ func (d *Description) takeOver(s Site, former []file) (moved []claim, rewrites [
 			}
 		}
 		if len(left) < len(f.claims) || f.err == errDamaged {
-			rewrites = append(rewrites, writeClaims(f.name, formatClaims(header1, left)))
+			rewrites = append(rewrites, writeClaims(f.name, formatClaims(left)))
 		}
 	}
 	return moved, rewrites

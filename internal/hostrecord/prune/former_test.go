@@ -1,6 +1,7 @@
 package prune_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
@@ -19,11 +20,11 @@ func (l *lab) writing(names ...string) {
 // typedAsDot is a run of an earlier release, started in the directory of its recipe.
 func typedAsDot(s *settings) { s.record.Run.Sources = []string{"."} }
 
-// applyAsEarlierRelease applies the recipe as [typedAsDot], with claims of version 1.
+// applyAsEarlierRelease applies the recipe as [typedAsDot], with claims that have no places.
 func (l *lab) applyAsEarlierRelease() {
 	l.Helper()
 	l.apply(typedAsDot)
-	l.run(hostrecord.Enter + `sed -i -e 's/^claims 2/claims 1/' -e 's/ [^ ]* "/ "/' claims/*`)
+	l.run(hostrecord.Enter + `sed -i -E 's/p (.*),[0-9a-f]+ "/ \1 "/' claims/*`)
 }
 
 // inDirectory is such a run of this release.
@@ -67,6 +68,25 @@ func TestRecipesWithOneNameKeepTheirFiles(t *testing.T) {
 	l.expect("listed", l.listed(at("db")), "common"+doubt)
 	l.apply(at("web"), prunes, consents)
 	l.expect("pruned by the last", missing(before, l.tree()), "common")
+}
+
+func TestAnotherPlaceProtectsWhatWasThereBefore(t *testing.T) {
+	at := func(place string) func(*settings) { return func(s *settings) { s.record.Place = place } }
+	l := newLab(t)
+	l.write(l.root+"/common", "x")
+	l.writing("common")
+	l.apply(inDirectory("other"))
+	l.apply(at("web"))
+	l.apply(at("db"))
+	l.writing("own")
+	l.apply(at("db"))
+	var claims int
+	for _, text := range l.site().Record.Claims {
+		claims += strings.Count(text, "/common")
+	}
+	if claims != 2 {
+		t.Errorf("%d owners still claim the file, want 2", claims)
+	}
 }
 
 func TestFormerNameMayBeInUse(t *testing.T) {

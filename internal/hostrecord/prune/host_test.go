@@ -62,7 +62,7 @@ func TestOtherThingsAreOnlyNamed(t *testing.T) {
 	l.program("getent", `[ "$3" = bob ] && echo bob:x:5:5::`+l.root+`:`)
 	l.program("cat", `printf '# app\n%%admins ALL=(ALL) ALL\n'`)
 	book := prune.NewBook()
-	d := book.Of("shop", "a")
+	d := book.Of("shop", "", "a")
 	for _, r := range []effect.Resource{
 		{Kind: effect.Unit, Name: "app.service"}, {Kind: effect.Unit, Name: "stopped"},
 		{Kind: effect.User, Name: "app"}, {Kind: effect.User, Name: "no-such-user"}, {Kind: effect.Package, Name: "no-such-package"},
@@ -76,7 +76,7 @@ func TestOtherThingsAreOnlyNamed(t *testing.T) {
 	l.run(book.Store(l.site(), hostrecord.Run{}, strings.Clone))
 
 	book = prune.NewBook()
-	book.Of("shop", "a")
+	book.Of("shop", "", "a")
 	const why = ": only files, links and directories are pruned"
 	l.expect("found", l.find(book), "unit app"+why+"; user app"+why+"; user bob"+why+"; the account still has an SSH key and a sudo rule")
 }
@@ -84,7 +84,7 @@ func TestOtherThingsAreOnlyNamed(t *testing.T) {
 // abandon has hrun create some files, and returns a book that no longer describes them or the units.
 func (l *lab) abandon(files []string, units ...string) *prune.Book {
 	book := prune.NewBook()
-	d := book.Of("shop", "a")
+	d := book.Of("shop", "", "a")
 	for _, name := range files {
 		l.must(os.MkdirAll(filepath.Dir(l.root+"/"+name), 0o755))
 		d.Manage("a", effect.Resource{Kind: effect.Path, Name: l.root + "/" + name}, prune.Maker{}, true)
@@ -98,7 +98,7 @@ func (l *lab) abandon(files []string, units ...string) *prune.Book {
 	book.Close()
 	l.run(book.Store(l.site(), hostrecord.Run{}, strings.Clone))
 	book = prune.NewBook()
-	book.Of("shop", "a")
+	book.Of("shop", "", "a")
 	return book
 }
 
@@ -178,12 +178,12 @@ func TestStoredClaims(t *testing.T) {
 		got += name + "\n" + strings.TrimSpace(strings.ReplaceAll(text, l.root, "")) + "\n"
 	}
 	got = regexp.MustCompile(`( 1,\w+,)\w+`).ReplaceAllString(got, "${1}CALL")
-	want, err := os.ReadFile(filepath.Join("testdata", "claims-2.txt"))
+	want, err := os.ReadFile(filepath.Join("testdata", "claims-1-places.txt"))
 	l.must(err)
 	l.expect("claims", got, string(want))
 }
 
-func TestClaimsOfVersion1(t *testing.T) {
+func TestClaimsWithoutPlaces(t *testing.T) {
 	l := newLab(t)
 	l.tasks(admins + `[bob]}}`)
 	l.apply()

@@ -51,7 +51,7 @@ func TestRoleStaysTogether(t *testing.T) {
 func TestClaimsWithoutRoles(t *testing.T) {
 	l := withRemovedRoles(t)
 	for name, text := range l.site().Record.Claims {
-		older := regexp.MustCompile(`-r (\w+ \S+),\w+ `).ReplaceAllString(text, "- $1 ")
+		older := regexp.MustCompile(`-rp (\w+ \S+),\w+ `).ReplaceAllString(text, "-p $1 ")
 		if older == text {
 			t.Fatalf("no claim has a role:\n%s", text)
 		}

@@ -28,9 +28,10 @@ import (
 
 // hostRecord is the record of one host during a run.
 type hostRecord struct {
-	host *Host
-	on   bool
-	run  hostrecord.Run
+	host   *Host
+	on     bool
+	run    hostrecord.Run
+	origin string // see [hostrecord.Options.Origin]
 
 	accounts []*accountRecord // that it has worked in
 	warned   bool
@@ -53,6 +54,9 @@ func newHostRecord(h *Host) hostRecord {
 		return r
 	}
 	r.run, r.on = o.For(h.inventory)
+	if r.on && o.Origin != nil {
+		r.origin = o.Origin(h.inventory)
+	}
 	return r
 }
 

@@ -184,7 +184,7 @@ type description struct {
 // get returns the description of h, and makes h an owner of claims. It returns nil if the run wants none.
 func (d *description) get(h *Host) *prune.Description {
 	if book := h.fleet.cfg.Book; d.of == nil && book != nil && h.record.on {
-		d.of = book.Of(h.record.run.Project, h.Name)
+		d.of = book.Of(h.record.run.Project, h.record.origin, h.Name)
 	}
 	return d.of
 }

@@ -3,7 +3,6 @@ package apply
 import (
 	"cmp"
 	"context"
-	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -52,25 +51,21 @@ func nameOwner(ctx context.Context, in *invocation.Invocation, names []string, f
 	}
 	slices.Sort(places)
 	o.Place = strings.TrimSpace(strings.Join(places, "\n"))
-	origin := namer.Origin(ctx, filesThatNameProject(inv))
-	if origin != "" {
-		o.Sources = append(o.Sources, origin)
-	}
+	originOf := namer.Origins(ctx)
+	o.Origin = func(h inventory.Host) string { return originOf(fileThatNamesProject(inv, h)) }
 	o.FormerSources = namer.Former(o.Run.Sources, func(i int) bool { return isRecipe(i) && catalog.IsPath(names[i]) })
 }
 
-// filesThatNameProject returns those in which hosts get a name for [hostrecord.Variable]. A file of -e does
-// not count, since it is for one run and may be temporary.
-func filesThatNameProject(inv *inventory.Inventory) []string {
-	r := roster.Unwrap(inv.Roster(inventory.Host{}))
-	files := map[string]bool{}
-	hosts := roster.Hosts(inv)
-	for i := range hosts {
-		place := r.Written(&hosts[i], hostrecord.Variable).Place
-		if !place.Extra && !files[place.File] && hostrecord.SettingOf(hosts[i]).Project != "" {
-			files[place.File] = true
+// fileThatNamesProject returns the file that gives a host a name in [hostrecord.Variable], or "". It ignores -e,
+// whose file may be temporary.
+func fileThatNamesProject(inv *inventory.Inventory, h inventory.Host) string {
+	if hostrecord.SettingOf(h).Project == "" {
+		return ""
+	}
+	for _, d := range roster.Unwrap(inv.Roster(inventory.Host{})).Definitions(&h, hostrecord.Variable) {
+		if !d.Node.Place.Extra {
+			return d.Node.Place.File
 		}
 	}
-	isMissing := func(file string) bool { return paths.FirstExisting([]string{file}) == "" } // as for a program's inventory
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(files)), isMissing)
+	return ""
 }

@@ -13,6 +13,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/catalog"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/gotool"
@@ -76,24 +77,31 @@ func (n Namer) Place(typed string) string {
 	return n.Program.Path
 }
 
-// Origin returns a further source that tells the project from others with the same name in the host record. That
-// name is set in the files. It returns "" if they are all the project's own.
-func (n Namer) Origin(ctx context.Context, files []string) string {
-	i := slices.IndexFunc(files, n.mayBeShared)
-	if i < 0 {
-		return ""
+// Origins returns a function that takes the file in which the project gets its name for the host record. If other
+// projects may use that file too, it returns what tells this one from them, and otherwise "". It is safe for
+// concurrent use.
+func (n Namer) Origins(ctx context.Context) func(file string) string {
+	origin := sync.OnceValue(func() string {
+		top, inRepository := paths.Repository(n.Root)
+		if !inRepository {
+			return n.Root
+		}
+		return n.originOf(ctx, top)
+	})
+	return func(file string) string {
+		if !n.mayBeShared(file) {
+			return ""
+		}
+		return origin()
 	}
-	origin := relative(filepath.Dir(paths.Real(files[i])), n.Root)
-	top, inRepository := paths.Repository(n.Root)
-	if inRepository {
-		origin = n.originOf(ctx, top)
-	}
-	return "origin " + url.PathEscape(origin)
 }
 
 // mayBeShared reports whether a file is outside the project. Without a repository, the claims go by the path from
 // the inventory to the playbook, so the directory around an inventory counts as inside.
 func (n Namer) mayBeShared(file string) bool {
+	if paths.FirstExisting([]string{file}) == "" { // a program may have set the name
+		return false
+	}
 	target := paths.Real(file)
 	top, inRepository := paths.Repository(n.Root)
 	if inRepository {

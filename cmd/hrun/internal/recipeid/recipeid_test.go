@@ -50,13 +50,13 @@ func TestProjectsThatShareTheirNameDiffer(t *testing.T) {
 	top := projects(t)
 	t.Chdir(top)
 	t.Setenv("GIT_DIR", top+"/blog/.git") // as in a hook
-	origin := func(dir string, files ...string) string {
-		return recipeid.Namer{Root: top + "/" + dir, Inventories: files}.Origin(t.Context(), files)
+	origin := func(dir string, file string) string {
+		return recipeid.Namer{Root: top + "/" + dir, Inventories: []string{file}}.Origins(t.Context())(file)
 	}
 	for _, file := range []string{"/../hosts", "/link", "/submodule/hosts"} {
-		of := func(dir string) string { return origin(dir, dir+"/own", dir+file) }
+		of := func(dir string) string { return origin(dir, dir+file) }
 		for _, clone := range []string{"build1", "build2", "laptop", "desktop"} {
-			if of(clone) != "origin git.example%2Fops%2Fshop" {
+			if of(clone) != "git.example/ops/shop" {
 				t.Errorf("with %s, %s has %q", file, clone, of(clone))
 			}
 		}
@@ -68,7 +68,7 @@ func TestProjectsThatShareTheirNameDiffer(t *testing.T) {
 	if origin("web", "web/hosts") == origin("db", "db/hosts") {
 		t.Error("two directories with a link to the inventory are one project")
 	}
-	for dir, file := range map[string]string{"blog": "blog/own", "blog/deploy": "blog/own", "web": "hosts"} {
+	for dir, file := range map[string]string{"blog": "blog/own", "blog/deploy": "blog/own", "web": "hosts", "laptop": ""} {
 		if origin(dir, file) != "" {
 			t.Errorf("%s with %s has lost its earlier claims", dir, file)
 		}
@@ -79,7 +79,7 @@ func TestMissingGitWarns(t *testing.T) {
 	top := projects(t)
 	t.Setenv("PATH", t.TempDir())
 	var got string
-	recipeid.Namer{Root: top + "/blog", Warn: func(text string) { got = text }}.Origin(t.Context(), []string{top + "/hosts"})
+	recipeid.Namer{Root: top + "/blog", Warn: func(text string) { got = text }}.Origins(t.Context())(top + "/hosts")
 	if !strings.Contains(got, "leftovers may be missed") {
 		t.Errorf("the warning is %q", got)
 	}
