@@ -72,7 +72,7 @@ func (d *driver) Description() (*prune.Description, bool) {
 	if d.engine.claims == nil {
 		return nil, false
 	}
-	return d.engine.claims.Of("project", d.Host()), false
+	return d.engine.claims.Of("project", "", d.Host()), false
 }
 
 func (d *driver) Wait(position []int) error {
