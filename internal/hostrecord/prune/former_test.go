@@ -1,6 +1,7 @@
 package prune_test
 
 import (
+	"os"
 	"strings"
 	"testing"
 
@@ -37,6 +38,11 @@ func inDirectory(name string) func(*settings) {
 	}
 }
 
+// at is a run whose recipe has the same name wherever it is.
+func at(place string) func(*settings) {
+	return func(s *settings) { s.record.Place = place }
+}
+
 func (l *lab) prunedIn(dir string) string {
 	l.Helper()
 	before := l.tree()
@@ -54,7 +60,6 @@ func TestRecipesThatAreTypedAlikeKeepTheirFiles(t *testing.T) {
 
 func TestRecipesWithOneNameKeepTheirFiles(t *testing.T) {
 	const doubt = " (it has been applied from another directory or program, which may still need it)"
-	at := func(place string) func(*settings) { return func(s *settings) { s.record.Place = place } }
 	l := newLab(t)
 	l.writing("common")
 	l.apply(at("web"))
@@ -71,10 +76,9 @@ func TestRecipesWithOneNameKeepTheirFiles(t *testing.T) {
 }
 
 func TestAnotherPlaceProtectsWhatWasThereBefore(t *testing.T) {
-	at := func(place string) func(*settings) { return func(s *settings) { s.record.Place = place } }
 	l := newLab(t)
-	l.write(l.root+"/common", "x")
-	l.writing("common")
+	l.must(os.Mkdir(l.root+"/common", 0o755))
+	l.recipe = doing{file.Directory{Path: l.root + "/common"}}
 	l.apply(inDirectory("other"))
 	l.apply(at("web"))
 	l.apply(at("db"))
@@ -85,8 +89,18 @@ func TestAnotherPlaceProtectsWhatWasThereBefore(t *testing.T) {
 		claims += strings.Count(text, "/common")
 	}
 	if claims != 2 {
-		t.Errorf("%d owners still claim the file, want 2", claims)
+		t.Errorf("%d owners still claim the directory, want 2", claims)
 	}
+}
+
+func TestClaimWithoutAPlaceMayBeThatOfAnotherProgram(t *testing.T) {
+	l := newLab(t)
+	l.writing("web")
+	l.applyAsEarlierRelease()
+	l.writing("db")
+	before := l.tree()
+	l.apply(typedAsDot, at("db"), prunes, consents)
+	l.expect("pruned", missing(before, l.tree()), "")
 }
 
 func TestFormerNameMayBeInUse(t *testing.T) {

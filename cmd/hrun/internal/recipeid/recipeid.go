@@ -6,7 +6,6 @@
 package recipeid
 
 import (
-	"cmp"
 	"context"
 	"net/url"
 	"path/filepath"
@@ -40,10 +39,11 @@ func (n Namer) Name(ctx context.Context, typed string) string {
 	if n.Program.Path == "" || source == builtInPackage(r.Name) {
 		return typed
 	}
-	if source == "main" || strings.HasPrefix(source, gotool.Hrun+"/") {
-		source = ""
+	isUsersPackage := source != "" && source != "main" && !strings.HasPrefix(source, gotool.Hrun+"/")
+	if !isUsersPackage {
+		source = n.Program.Path
 	}
-	return "program " + url.PathEscape(cmp.Or(source, n.Program.Path)+" "+typed)
+	return "program " + url.PathEscape(source+" "+typed)
 }
 
 // packageOf returns the import path of a recipe's type, or "".
@@ -77,9 +77,8 @@ func (n Namer) Place(typed string) string {
 	return n.Program.Path
 }
 
-// Origins returns a function that takes the file in which the project gets its name for the host record. If other
-// projects may use that file too, it returns what tells this one from them, and otherwise "". It is safe for
-// concurrent use.
+// Origins returns a function that is safe for concurrent use. It takes the file that sets the project's name in the
+// host record. If other projects may use that file too, it returns the project's origin, and otherwise "".
 func (n Namer) Origins(ctx context.Context) func(file string) string {
 	origin := sync.OnceValue(func() string {
 		top, inRepository := paths.Repository(n.Root)

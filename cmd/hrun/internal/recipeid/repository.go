@@ -25,7 +25,7 @@ func (n Namer) originOf(ctx context.Context, top string) string {
 	gitDir := "--git-dir=" + filepath.Join(top, ".git") // unlike -C, it overrides the GIT_DIR of a hook
 	out, err := exec.CommandContext(ctx, "git", gitDir, "config", "--local", "--default=", "--get", "remote.origin.url").Output()
 	if err != nil {
-		n.Warn(warning.HostRecord.Labelf("leftovers may be missed, because git cannot tell the origin of %s: %v", top, err))
+		n.Warn(warning.HostRecord.Labelf("git cannot tell the origin of %s (%v), so this run counts as another project, and leftovers may be missed or kept", top, err))
 	}
 	address := strings.TrimSpace(string(out))
 	if address == "" {
