@@ -41,7 +41,7 @@ func (b *Book) Of(project, origin, host string) *Description {
 	defer b.mu.Unlock()
 	if b.byOwner[owner] == nil {
 		b.byOwner[owner] = &Description{
-			owner: owner, managed: map[string]map[effect.Resource]*use{host: {}}, needed: map[effect.Resource]bool{},
+			owner: owner, host: host, managed: map[string]map[effect.Resource]*use{host: {}}, needed: map[effect.Resource]bool{},
 			ran: map[Key]bool{}, named: map[Key]bool{}, doubts: map[Key]bool{}, patterns: map[string]bool{}, awaited: map[any][]Key{},
 		}
 	}
@@ -97,7 +97,12 @@ type file struct {
 	owner    *Description // nil unless it takes part in the run
 	isHere   bool         // it is for the site's own name
 	isFormer bool         // it has the owner's former scope
+
+	isDropped bool // see [droppedSuffix]
 }
+
+// fileOn returns the name of the owner's file of claims on a site.
+func (d *Description) fileOn(s Site) string { return d.owner + digest(s.Name) }
 
 func (b *Book) files(s Site) (all []file) {
 	machine := digest(s.Name)
@@ -154,9 +159,10 @@ func (b *Book) storeClaims(s Site) sh.Script {
 	former := map[*Description][]file{}
 	elsewhere := map[effect.Resource]bool{}
 	for _, d := range b.byMachine[s.Name] {
-		stored[d] = file{name: d.owner + digest(s.Name)}
+		stored[d] = file{name: d.fileOn(s)}
 	}
-	for _, f := range b.files(s) {
+	files := b.files(s)
+	for _, f := range files {
 		switch {
 		case f.owner == nil:
 			for _, c := range f.claims {
@@ -169,30 +175,41 @@ func (b *Book) storeClaims(s Site) sh.Script {
 		}
 	}
 	var writes, releases []sh.Script
+	dropped := b.droppedClaims(s, files)
+	confirmed := map[effect.Resource]bool{}
 	for d, f := range stored {
+		if f.err == errNewer {
+			continue
+		}
 		moved, rewrites := d.takeOver(s, former[d])
-		text := formatClaims(d.renew(s, slices.Concat(moved, f.claims), elsewhere))
-		isCurrent := text == formatClaims(f.claims) && f.err == nil && rewrites == nil
-		if !isCurrent && f.err != errNewer {
+		claims, released := d.renew(s, slices.Concat(moved, f.claims), elsewhere)
+		dropped[f.name] = append(dropped[f.name], released...)
+		for _, c := range claims {
+			confirmed[c.Resource] = true
+		}
+		text := formatClaims(claims)
+		if text != formatClaims(f.claims) || f.err != nil || rewrites != nil {
 			writes = append(writes, writeClaims(f.name, text))
 			releases = append(releases, rewrites...)
 		}
 	}
-	if len(writes) == 0 {
-		return ""
-	}
 	slices.Sort(writes)
 	slices.Sort(releases)
-	return "{ [ -d claims ] || mkdir claims; } && cd claims || exit\n" + sh.Lines(slices.Concat(writes, releases)...)
+	// In this order, a claim is in its new file before it leaves the old one.
+	scripts := slices.Concat(storeDropped(s, dropped, confirmed), writes, releases)
+	if len(scripts) == 0 {
+		return ""
+	}
+	return "{ [ -d claims ] || mkdir claims; } && cd claims || exit\n" + sh.Lines(scripts...)
 }
 
 func writeClaims(name, text string) sh.Script {
 	return "printf %s " + sh.Word(text) + " >.new$$ && mv -f .new$$ " + sh.Word(name) + " || { rm -f .new$$; exit 1; }"
 }
 
-// renew returns the claims that a host has on a site after the run. Elsewhere has the resources that
-// the owners outside the run claim.
-func (d *Description) renew(s Site, old []claim, elsewhere map[effect.Resource]bool) (claims []claim) {
+// renew returns the claims that a host has on a site after the run, and those that it leaves to other owners.
+// Elsewhere has the resources that the owners outside the run claim.
+func (d *Description) renew(s Site, old []claim, elsewhere map[effect.Resource]bool) (claims, dropped []claim) {
 	managed := d.managed[s.Name]
 	earlier := map[effect.Resource]claim{}
 	for _, c := range old {
@@ -209,6 +226,7 @@ func (d *Description) renew(s Site, old []claim, elsewhere map[effect.Resource]b
 			}
 			claims = append(claims, c)
 		case elsewhere[c.Resource] && d.releases(c): // so that the last owner can release it
+			dropped = append(dropped, c)
 		case d.inDoubt(c) || mayBeLeftover(s.Record, c):
 			claims = append(claims, c)
 		}
@@ -218,7 +236,7 @@ func (d *Description) renew(s Site, old []claim, elsewhere map[effect.Resource]b
 			claims = append(claims, d.confirmed(claim{Resource: r, Maker: m}, earlier[r], u))
 		}
 	}
-	return claims
+	return claims, dropped
 }
 
 // replaces reports whether the task of a claim still manages its resource.

@@ -84,7 +84,11 @@ type Description struct {
 	// Place is [hostrecord.Options.Place]. A claim is only released by the last place that has described it.
 	Place string
 
+	// Sources are those of the run, as in [hostrecord.Run].
+	Sources []string
+
 	owner   string                              // starts the names of its files of claims
+	host    string                              // in the inventory
 	managed map[string]map[effect.Resource]*use // by the inventory name of the machine
 	needed  map[effect.Resource]bool            // on any of those machines
 

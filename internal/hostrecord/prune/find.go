@@ -57,6 +57,13 @@ type lapse struct {
 	makers  []origin
 	changed bool // see [claim]
 	hasTask bool // a task that has made it is still there
+	isKept  bool // an owner in the run keeps its claim, even if other owners have one
+}
+
+// isQuiet reports whether only a run that prunes names the resource.
+func (l lapse) isQuiet() bool {
+	isDropped := l.reason == claimedByOthers && !l.isKept
+	return l.routine && !isDropped
 }
 
 func (l lapse) join(other lapse) lapse {
@@ -66,6 +73,7 @@ func (l lapse) join(other lapse) lapse {
 	l.makers = slices.Concat(l.makers, other.makers)
 	l.changed = l.changed || other.changed
 	l.hasTask = l.hasTask || other.hasTask
+	l.isKept = l.isKept || other.isKept
 	return l
 }
 
@@ -112,7 +120,12 @@ func (s *search) readRun(b *Book) {
 
 // readClaims sorts the resources of all claims into the described and the lapsed.
 func (s *search) readClaims(b *Book) error {
-	for _, f := range b.files(s.Site) {
+	files := b.files(s.Site)
+	dropped := b.droppedClaims(s.Site, files)
+	for _, d := range b.byMachine[s.Name] {
+		files = append(files, file{claims: dropped[d.fileOn(s.Site)], owner: d, isHere: true, isDropped: true})
+	}
+	for _, f := range files {
 		if f.err != nil {
 			return fmt.Errorf("%s: %w", path.Join(s.Record.Dir, "claims", f.name), f.err)
 		}
@@ -128,9 +141,8 @@ func (s *search) readClaims(b *Book) error {
 		}
 	}
 	for r, l := range s.lapsed {
-		isQuiet := l.routine && s.Selection.IsZero()
 		switch {
-		case isQuiet || l.reason == claimedByOthers && l.makers == nil:
+		case l.isQuiet() && s.Selection.IsZero() || l.reason == claimedByOthers && l.makers == nil:
 			s.described[r] = true
 		case l.reason != "":
 			s.doubted = append(s.doubted, r)
@@ -151,12 +163,13 @@ func (s *search) lapseOf(f file, c claim) lapse {
 	if f.isFormer && !l.routine {
 		l.reason = ofFormerOwner
 	}
-	if f.isHere && mayBeLeftover(s.Record, c) && !isRemoved(s.Record, c) {
+	if f.isHere && isWorthNaming(s.Record, c) {
 		l.makers = []origin{originOf(s.Record, c)}
 	}
 	// A loop over what it finds on the host, such as files with a wrong mode, is shorter once it has done its work.
 	isFound := c.Varies && l.hasTask && c.Kind != effect.User && !latestOf(s.Record, c).Created
 	l.routine = l.routine || isFound
+	l.isKept = l.routine || l.reason != "" && !f.isDropped
 	return l
 }
 
@@ -170,6 +183,11 @@ func latestOf(r *hostrecord.Record, c claim) hostrecord.Latest {
 		return latest
 	}
 	return r.Units[c.Name]
+}
+
+// isWorthNaming reports whether the resource of a claim is a leftover once no task describes it.
+func isWorthNaming(r *hostrecord.Record, c claim) bool {
+	return mayBeLeftover(r, c) && !isRemoved(r, c)
 }
 
 // mayBeLeftover reports whether the resource of a claim matters once no task describes it. A directory or a

@@ -110,7 +110,7 @@ func TestFormerNameMayBeInUse(t *testing.T) {
 	l.writing("common", "db")
 	l.apply(inDirectory("db"))
 	l.writing("db")
-	l.expect("listed", l.listed(inDirectory("db")), "")
+	l.expect("listed", l.listed(inDirectory("db")), "common"+claimedByOthers)
 	l.expect("pruned", l.prunedIn("db"), "")
 }
 

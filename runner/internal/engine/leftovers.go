@@ -85,6 +85,7 @@ func (r *run) settleLeftovers(ctx context.Context, done []*recipes.Stage, facts 
 		d.Incomplete = d.Incomplete || isPartial
 		d.Variant = variant(hosts, host, factsKey)
 		d.Place = r.engine.HostRecord.Place
+		d.Sources = r.engine.HostRecord.Run.Sources
 	})
 	if !r.engine.Check {
 		r.fleet.StoreClaims(ctx)

@@ -1,0 +1,136 @@
+package prune_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/internal/hostrecord"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+const claimedByOthers = " (another project, playbook, inventory or host name still claims it; apply that, or remove its claims if it is gone)"
+
+// renames give a lab's run another owner.
+func renames() map[string]func(l *lab) {
+	return map[string]func(l *lab){
+		"playbook": func(l *lab) { l.playbook = "main.yml" },
+		"project":  func(l *lab) { l.extra = []string{"hrun_record=store"} },
+		"host":     func(l *lab) { l.hosts("b") },
+	}
+}
+
+// removeClaimsOn removes the files of the owners that claim a path, as the manual says.
+func (l *lab) removeClaimsOn(name string) {
+	l.run(hostrecord.Enter + `cd claims && grep -lF '/` + sh.Script(name) + `"' * | grep -vF . | xargs rm`)
+}
+
+func TestLeftoverAfterARenameIsNamed(t *testing.T) {
+	for name, rename := range renames() {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t)
+			l.tasks(admins + `[alice, bob]}}`)
+			l.apply()
+			rename(l)
+			l.tasks(admins + `[alice, bob]}}`)
+			l.apply()
+			l.tasks(admins + `[alice]}}`)
+			l.expect("before an apply", l.listed(), "sudoers-bob"+claimedByOthers)
+			l.expect("pruned", l.pruned(), "")
+			l.expect("picked", l.picked("sudoers-bob"), "")
+			l.expect("after an apply", l.listed(), "sudoers-bob"+claimedByOthers)
+
+			l.removeClaimsOn("sudoers-bob")
+			l.expect("without the old owner", l.pruned(), "sudoers-bob")
+			l.apply()
+			l.expect("files of dropped claims", strings.Join(l.droppedFiles(), " "), "")
+		})
+	}
+}
+
+func (l *lab) droppedFiles() []string {
+	names, err := filepath.Glob(l.state + "/record-1/claims/*.dropped")
+	l.must(err)
+	return names
+}
+
+func TestLeftoverFromBeforeARenameIsNamed(t *testing.T) {
+	for _, name := range []string{"playbook", "project"} {
+		t.Run(name, func(t *testing.T) {
+			l := withLeftover(t)
+			renames()[name](l)
+			l.tasks(admins + `[alice]}}`)
+			l.expect("before an apply", l.listed(), "sudoers-bob"+claimedByOthers)
+			l.expect("pruned", l.pruned(), "")
+			l.expect("after an apply", l.listed(), "sudoers-bob"+claimedByOthers)
+		})
+	}
+}
+
+func TestRecipeFromAnotherOriginNamesItsLeftover(t *testing.T) {
+	from := func(origin string) func(*settings) {
+		return func(s *settings) { s.record.Origin = func(inventory.Host) string { return origin } }
+	}
+	l := newLab(t)
+	l.writing("alice", "bob")
+	l.apply(from("old"))
+	l.writing("alice")
+	l.apply(from("new"))
+	l.expect("listed", l.listed(from("new")), "bob"+claimedByOthers)
+
+	l.writing("alice", "bob")
+	l.apply(from("old"))
+	l.writing("alice")
+	l.apply(from("new"))
+	l.expect("once the other has run again", l.listed(from("new")), "")
+}
+
+func TestNewOwnerDoesNotNameTheFilesOfOthers(t *testing.T) {
+	const web, db = `- {name: web, hosts: all, gather_facts: false, tasks: [{FILE(w1)}, {FILE(w2)}]}`, `- {name: db, hosts: all, gather_facts: false, tasks: [{FILE(db)}]}`
+	for name, c := range map[string]struct{ first, playbook, second string }{
+		"a part of the playbook": {web + "\n" + db, "web.yml", web},
+		"little in common":       {`{FILE(common)}, {FILE(a)}, {FILE(b)}`, "blog/site.yml", `{FILE(common)}, {FILE(c)}`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t)
+			l.tasks(c.first)
+			l.apply()
+			l.playbook = c.playbook
+			l.tasks(c.second)
+			l.expect("listed", l.listed(), "")
+		})
+	}
+}
+
+func TestNewHostDoesNotNameWhatOthersHaveDelegated(t *testing.T) {
+	l := newLab(t)
+	l.hosts("a", "b")
+	l.tasks(`{FILE(common), delegate_to: a}, {FILE(of-{{ inventory_hostname }}), delegate_to: a}`)
+	l.options.Limit = "a"
+	l.apply()
+	l.options.Limit = "b"
+	l.apply()
+	l.expect("files of dropped claims", strings.Join(l.droppedFiles(), " "), "")
+}
+
+func TestDroppedClaimsCostNoFurtherWrite(t *testing.T) {
+	l := withLeftover(t)
+	l.playbook = "main.yml"
+	l.tasks(admins + `[alice]}}`)
+	l.apply()
+	with := l.apply().Hosts["a"].Trips
+	l.must(os.Remove(l.droppedFiles()[0]))
+	without := l.apply().Hosts["a"].Trips
+	if with != without {
+		t.Errorf("%d round trips with dropped claims, and %d without", with, without)
+	}
+}
+
+func TestDamagedDroppedClaimsStopNoPrune(t *testing.T) {
+	l := withLeftover(t)
+	l.write(filepath.Join(l.state, "record-1/claims", strings.Repeat("a", 40)+".dropped"), "damaged\n")
+	l.expect("pruned", l.pruned(), "sudoers-bob")
+	l.expect("files of dropped claims", strings.Join(l.droppedFiles(), " "), "")
+}
