@@ -54,6 +54,7 @@ func (j *Job) describe(ctx context.Context, check bool, consented []string) (req
 	asked := journal.Request{Check: check, Digest: digest, Secrets: j.request.usedSecrets(), Consented: consented}
 	if record := j.request.hostRecord(ctx); record != nil {
 		asked.HostRecord = &record.Run
+		asked.Checkout = record.Checkout
 	}
 	req.Data, err = asked.Marshal()
 	return req, err
@@ -129,6 +130,7 @@ func (j *Job) serve(ctx context.Context, w *durable.Worker) error {
 	e := j.request.engine(ctx, asked.Check, j.request.options.Approve, nil)
 	if e.HostRecord != nil && asked.HostRecord != nil {
 		e.HostRecord.Run = *asked.HostRecord
+		e.HostRecord.Checkout = asked.Checkout
 	}
 	e.Leftovers = j.leftovers(ctx, e.HostRecord)
 	e.DriftOnly = asked.Check && j.losses(j.hasHosts) == nil // otherwise the client may ask for consent

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/localos/gitrepo"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -11,6 +12,8 @@ import (
 type Options struct {
 	Run  Run
 	Root string // the project's directory on the control node
+
+	Checkout gitrepo.Checkout // that has Root; the runner always sets it
 
 	// Sources own the run's claims. They are those of Run, with more exact names for Go recipes. Nil means those of Run.
 	Sources []string

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/hostrecord/prune"
+	"github.com/hrun-dev/hrun/internal/localos/gitrepo"
 )
 
 // claimsAfter applies playbooks in turn, and returns the names of the files that host a then claims. One that is
@@ -16,7 +17,7 @@ import (
 func claimsAfter(l *lab, playbooks ...string) string {
 	record := &hostrecord.Record{Claims: map[string]string{}}
 	for _, text := range playbooks {
-		l.claims = prune.NewBook()
+		l.claims = prune.NewBook(gitrepo.Checkout{})
 		l.apply(l.plays(strings.ReplaceAll(text, "~", l.dir)))
 		l.claims.Close()
 		script := l.claims.Store(prune.Site{Record: record, Name: "a"}, hostrecord.Run{}, l.secrets.Text)

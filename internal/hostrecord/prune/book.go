@@ -9,6 +9,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
+	"github.com/hrun-dev/hrun/internal/localos/gitrepo"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -16,17 +17,24 @@ import (
 type Book struct {
 	scope        []string
 	formerScopes [][]string // see [Book.AddFormerScope]
+	repository   repository
 
 	mu            sync.Mutex
 	byOwner       map[string]*Description
+	bySecondOwner map[string]*Description // see [Description.secondOwner]
 	byFormerOwner map[string]*Description
 
 	byMachine map[string][]*Description // those that have tasks there; see [Book.Close]
 }
 
-// NewBook returns an empty book. The [Scope] tells its claims from those of the project's other runs.
-func NewBook(scope ...string) *Book {
-	return &Book{scope: scope, byOwner: map[string]*Description{}, byFormerOwner: map[string]*Description{}, byMachine: map[string][]*Description{}}
+// NewBook returns an empty book for a run from a checkout, which may be zero. The [Scope] tells its claims from those
+// of the project's other runs.
+func NewBook(from gitrepo.Checkout, scope ...string) *Book {
+	return &Book{
+		scope: scope, repository: repositoryOf(from),
+		byOwner: map[string]*Description{}, bySecondOwner: map[string]*Description{}, byFormerOwner: map[string]*Description{},
+		byMachine: map[string][]*Description{},
+	}
 }
 
 // Of returns the description of a host, which belongs to a project. The origin tells that from other projects
@@ -39,16 +47,20 @@ func (b *Book) Of(project, origin, host string) *Description {
 	owner := digest(project, host, digest(scope...))
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.byOwner[owner] == nil {
-		b.byOwner[owner] = &Description{
-			owner: owner, host: host, managed: map[string]map[effect.Resource]*use{host: {}}, needed: map[effect.Resource]bool{},
+	d := b.byOwner[owner]
+	if d == nil {
+		d = &Description{
+			owner: owner, host: host, repository: b.repository,
+			managed: map[string]map[effect.Resource]*use{host: {}}, needed: map[effect.Resource]bool{},
 			ran: map[Key]bool{}, named: map[Key]bool{}, doubts: map[Key]bool{}, patterns: map[string]bool{}, awaited: map[any][]Key{},
 		}
+		b.byOwner[owner] = d
+		b.bySecondOwner[d.secondOwner()] = d
 	}
 	for _, former := range b.formerScopes {
-		b.byFormerOwner[digest(project, host, digest(former...))] = b.byOwner[owner]
+		b.byFormerOwner[digest(project, host, digest(former...))] = d
 	}
-	return b.byOwner[owner]
+	return d
 }
 
 // digestLength is that of each half of the name of a file of claims: the owner, and the machine.
@@ -102,7 +114,7 @@ type file struct {
 }
 
 // fileOn returns the name of the owner's file of claims on a site.
-func (d *Description) fileOn(s Site) string { return d.owner + digest(s.Name) }
+func (d *Description) fileOn(s Site) string { return d.ownerOn(s) + digest(s.Name) }
 
 func (b *Book) files(s Site) (all []file) {
 	machine := digest(s.Name)
@@ -112,7 +124,7 @@ func (b *Book) files(s Site) (all []file) {
 		}
 		f := file{name: name, isHere: name[digestLength:] == machine}
 		f.claims, f.err = parseClaims(s.Record.Claims[name])
-		f.owner, f.isFormer = b.ownerOf(name[:digestLength], f.claims)
+		f.owner, f.isFormer = b.ownerOf(s, name[:digestLength], f.claims)
 		all = append(all, f)
 	}
 	return all
@@ -174,7 +186,7 @@ func (b *Book) storeClaims(s Site) sh.Script {
 			stored[f.owner] = f
 		}
 	}
-	var writes, releases []sh.Script
+	var notes, writes, releases []sh.Script
 	dropped := b.droppedClaims(s, files)
 	confirmed := map[effect.Resource]bool{}
 	for d, f := range stored {
@@ -187,16 +199,21 @@ func (b *Book) storeClaims(s Site) sh.Script {
 		for _, c := range claims {
 			confirmed[c.Resource] = true
 		}
+		note := d.noteRepository(s)
+		if note != "" && len(claims) > 0 {
+			notes = append(notes, note)
+		}
 		text := formatClaims(claims)
 		if text != formatClaims(f.claims) || f.err != nil || rewrites != nil {
 			writes = append(writes, writeClaims(f.name, text))
 			releases = append(releases, rewrites...)
 		}
 	}
+	slices.Sort(notes)
 	slices.Sort(writes)
 	slices.Sort(releases)
 	// In this order, a claim is in its new file before it leaves the old one.
-	scripts := slices.Concat(storeDropped(s, dropped, confirmed), writes, releases)
+	scripts := slices.Concat(notes, storeDropped(s, dropped, confirmed), writes, releases)
 	if len(scripts) == 0 {
 		return ""
 	}

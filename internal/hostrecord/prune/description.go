@@ -87,8 +87,10 @@ type Description struct {
 	// Sources are those of the run, as in [hostrecord.Run].
 	Sources []string
 
-	owner   string                              // starts the names of its files of claims
-	host    string                              // in the inventory
+	owner      string // see [Description.ownerOn]
+	host       string // in the inventory
+	repository repository
+
 	managed map[string]map[effect.Resource]*use // by the inventory name of the machine
 	needed  map[effect.Resource]bool            // on any of those machines
 

@@ -9,4 +9,10 @@
 // which task has made it ([Maker]), and is only released if nothing that was left out could be that task. A
 // path may be removed once all claims on it are released, and nothing that stays may need it. Whatever is in
 // doubt is named with its reason, and only removed if the user picks it ([Selection]).
+//
+// The directory of claims has these files. OWNER and MACHINE are digests.
+//
+//	OWNERMACHINE          what the owner describes there, or has described; see claim.go
+//	OWNERMACHINE.dropped  what it has left to other owners; see dropped.go
+//	OWNER.repository      whose name that is; see repository.go
 package prune

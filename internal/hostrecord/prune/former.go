@@ -1,6 +1,7 @@
 package prune
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -19,10 +20,14 @@ func (b *Book) AddFormerScope(scope []string) { b.formerScopes = append(b.former
 
 // ownerOf returns the owner of some claims if that takes part in the run, and otherwise nil. A former name may be
 // the present name of another recipe or project, so it only counts until this release stores claims under it.
-func (b *Book) ownerOf(owner string, claims []claim) (d *Description, isFormer bool) {
+func (b *Book) ownerOf(s Site, owner string, claims []claim) (d *Description, isFormer bool) {
+	d = cmp.Or(b.byOwner[owner], b.bySecondOwner[owner])
 	isInUse := slices.ContainsFunc(claims, func(c claim) bool { return len(c.places) > 0 })
-	if b.byOwner[owner] != nil || isInUse {
-		return b.byOwner[owner], false
+	switch {
+	case d != nil && d.ownerOn(s) == owner:
+		return d, false
+	case d != nil || isInUse:
+		return nil, false
 	}
 	return b.byFormerOwner[owner], b.byFormerOwner[owner] != nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/hostrecord/prune"
+	"github.com/hrun-dev/hrun/internal/localos/gitrepo"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -61,7 +62,7 @@ func TestOtherThingsAreOnlyNamed(t *testing.T) {
 	l.program("id", `case $1$3 in -Gnbob) echo bob admins ;; *no-such-user) exit 1 ;; *) echo "$3" ;; esac`)
 	l.program("getent", `[ "$3" = bob ] && echo bob:x:5:5::`+l.root+`:`)
 	l.program("cat", `printf '# app\n%%admins ALL=(ALL) ALL\n'`)
-	book := prune.NewBook()
+	book := prune.NewBook(gitrepo.Checkout{})
 	d := book.Of("shop", "", "a")
 	for _, r := range []effect.Resource{
 		{Kind: effect.Unit, Name: "app.service"}, {Kind: effect.Unit, Name: "stopped"},
@@ -75,7 +76,7 @@ func TestOtherThingsAreOnlyNamed(t *testing.T) {
 	book.Close()
 	l.run(book.Store(l.site(), hostrecord.Run{}, strings.Clone))
 
-	book = prune.NewBook()
+	book = prune.NewBook(gitrepo.Checkout{})
 	book.Of("shop", "", "a")
 	const why = ": only files, links and directories are pruned"
 	l.expect("found", l.find(book), "unit app"+why+"; user app"+why+"; user bob"+why+"; the account still has an SSH key and a sudo rule")
@@ -83,7 +84,7 @@ func TestOtherThingsAreOnlyNamed(t *testing.T) {
 
 // abandon has hrun create some files, and returns a book that no longer describes them or the units.
 func (l *lab) abandon(files []string, units ...string) *prune.Book {
-	book := prune.NewBook()
+	book := prune.NewBook(gitrepo.Checkout{})
 	d := book.Of("shop", "", "a")
 	for _, name := range files {
 		l.must(os.MkdirAll(filepath.Dir(l.root+"/"+name), 0o755))
@@ -97,7 +98,7 @@ func (l *lab) abandon(files []string, units ...string) *prune.Book {
 	l.must(os.RemoveAll(l.state + "/record-1/claims"))
 	book.Close()
 	l.run(book.Store(l.site(), hostrecord.Run{}, strings.Clone))
-	book = prune.NewBook()
+	book = prune.NewBook(gitrepo.Checkout{})
 	book.Of("shop", "", "a")
 	return book
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/hostrecord/prune"
+	"github.com/hrun-dev/hrun/internal/localos/gitrepo"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
 )
@@ -17,7 +18,7 @@ func managesUser(s *program.Step) { declares(effect.Manages(effect.User.Of(s.Tit
 
 // describe runs the stage with a new book, and returns the hosts whose description is incomplete.
 func (w *world) describe() (incomplete []string) {
-	w.config.Book = prune.NewBook()
+	w.config.Book = prune.NewBook(gitrepo.Checkout{})
 	w.config.HostRecord = cmp.Or(w.config.HostRecord, recorded())
 	w.start(nil)
 	w.stage()

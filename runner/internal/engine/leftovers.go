@@ -35,7 +35,7 @@ func (e Engine) book() *prune.Book {
 	if sources == nil {
 		sources = o.Run.Sources
 	}
-	book := prune.NewBook(scopeOf(sources)...)
+	book := prune.NewBook(o.Checkout, scopeOf(sources)...)
 	for _, former := range o.FormerSources {
 		book.AddFormerScope(scopeOf(former))
 	}

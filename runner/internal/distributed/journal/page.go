@@ -8,6 +8,7 @@ import (
 	"fmt"
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
+	"github.com/hrun-dev/hrun/internal/localos/gitrepo"
 )
 
 // version is the first byte of a page and of a request.
@@ -102,7 +103,8 @@ type Request struct {
 	Secrets   map[string][]byte // that the recipes have used for it
 	Consented []string          // the losses that the user has agreed to
 
-	HostRecord *hostrecord.Run // nil unless a host keeps a record
+	HostRecord *hostrecord.Run  // nil unless a host keeps a record
+	Checkout   gitrepo.Checkout // the client's, for the same records
 }
 
 // Marshal returns the request as the data of a [durable.Request].

@@ -6,18 +6,14 @@ import (
 	"crypto/rand"
 	"encoding/hex"
 	"os"
-	"os/exec"
 	"os/user"
 	"path/filepath"
 	"strings"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
-	"github.com/hrun-dev/hrun/internal/localos/paths"
+	"github.com/hrun-dev/hrun/internal/localos/gitrepo"
 )
-
-// gitTimeout limits the questions to git, whose answers the record can do without.
-const gitTimeout = 10 * time.Second
 
 // Complete fills in what the options lack. The project's directory defaults to the current one.
 //
@@ -41,9 +37,9 @@ func Complete(ctx context.Context, o hostrecord.Options) hostrecord.Options {
 	if run.Person == "" {
 		run.Person = userName() + "@" + machine
 	}
-	commit, project := inRepository(ctx, o.Root)
-	run.Commit = cmp.Or(run.Commit, commit)
-	run.Project = cmp.Or(run.Project, project, machine+":"+o.Root)
+	o.Checkout = gitrepo.Of(ctx, o.Root)
+	run.Commit = cmp.Or(run.Commit, o.Checkout.Commit)
+	run.Project = cmp.Or(run.Project, projectIn(o.Checkout), machine+":"+o.Root)
 	return o
 }
 
@@ -55,24 +51,10 @@ func userName() string {
 	return u.Username
 }
 
-// inRepository returns the commit that a directory has checked out and the name of its project, or nothing.
-func inRepository(ctx context.Context, dir string) (commit, project string) {
-	if _, found := paths.Repository(dir); !found {
-		return "", ""
+// projectIn returns the name of the project in a checkout, or "" if that has no commit.
+func projectIn(c gitrepo.Checkout) string {
+	if c.Commit == "" || c.First == "" {
+		return ""
 	}
-	ctx, cancel := context.WithTimeout(ctx, gitTimeout)
-	defer cancel()
-	git := func(args ...string) string {
-		out, err := exec.CommandContext(ctx, "git", append([]string{"-C", dir}, args...)...).Output()
-		if err != nil {
-			return ""
-		}
-		return strings.TrimSuffix(string(out), "\n")
-	}
-	commit, prefix, _ := strings.Cut(git("rev-parse", "HEAD", "--show-prefix"), "\n")
-	first := git("rev-list", "--max-parents=0", "--first-parent", "HEAD")
-	if commit == "" || first == "" {
-		return commit, ""
-	}
-	return commit, strings.TrimSuffix(first[:min(len(first), 16)]+"/"+prefix, "/")
+	return strings.TrimSuffix(c.First[:min(len(c.First), 16)]+"/"+c.Prefix, "/")
 }
