@@ -71,6 +71,7 @@ func (f Filter) build(ctx context.Context, known Facts, inv *inventory.Inventory
 	program.OutlineOf(p.ctx).ListedAfter = p.listedAfter
 	program.OutlineOf(p.ctx).Caches = sync.OnceValue(p.caches)
 	program.OutlineOf(p.ctx).ReadPaths = p.readPaths
+	program.OutlineOf(p.ctx).SourceDirs = p.sourceDirs
 	for _, r := range rs {
 		program.OutlineOf(p.ctx).Recipes = append(program.OutlineOf(p.ctx).Recipes, r)
 	}

@@ -30,6 +30,17 @@ func (p *Play) readSource(file string) sourceText {
 	return sourceText{name, pkg, program.PerJob(p.Context(), pkg, pkg.read)}
 }
 
+// sourceDirs implements [program.Outline.SourceDirs].
+func (p *Play) sourceDirs() (dirs []string) {
+	for _, file := range p.sourceFiles() {
+		text := p.readSource(file)
+		if len(text.own()) > 0 {
+			dirs = append(dirs, text.pkg.dir)
+		}
+	}
+	return dirs
+}
+
 // read ignores errors, since a program may run without its source.
 func (pkg sourcePackage) read() map[string][]byte {
 	files := map[string][]byte{}

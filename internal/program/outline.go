@@ -39,6 +39,7 @@ type Outline struct {
 
 	Caches     func() []cachedfile.Cache // that the source of its steps shows
 	ReadPaths  func() []string           // of the local files that this source reads, as far as it names them
+	SourceDirs func() []string           // of the packages that have this source
 	RoleFields map[string][]string       // the strings that a Go role has bound, by the names of their fields
 
 	Access fileaccess.Kind // as observed in earlier builds; it counts for ListsFiles and ListsDirectories
@@ -77,6 +78,7 @@ func OutlineOf(ctx context.Context) *Outline {
 			ListsDirectories: func() bool { return false },
 			Caches:           func() []cachedfile.Cache { return nil },
 			ReadPaths:        func() []string { return nil },
+			SourceDirs:       func() []string { return nil },
 			AfterFuncs:       func(int) []*AfterFunc { return nil },
 			Targets:          func(int) []inventory.Host { return nil },
 			LocalTasks:       func(int) []LocalTask { return nil },

@@ -245,6 +245,7 @@ func (r *goRole) Build(a interp.Arrival) (*interp.GoWork, error) {
 	work.HoldsFile = b.holdsFile
 	work.Caches = b.caches
 	work.ReadPaths = b.readPaths
+	work.SourceDirs = b.sourceDirs
 	work.ListedAfter = b.listedAfter
 	work.Secrets = secret.Convert(slices.Concat(b.play.KnownSecrets(), b.play.Concealed()), sh.Secret.Reveal)
 	faults = append(faults, b.needs(work), b.lower(work))
@@ -381,6 +382,12 @@ func (b *building) readPaths() []string {
 	b.role.running.Lock()
 	defer b.role.running.Unlock()
 	return program.OutlineOf(b.play.Context()).ReadPaths()
+}
+
+func (b *building) sourceDirs() []string {
+	b.role.running.Lock()
+	defer b.role.running.Unlock()
+	return program.OutlineOf(b.play.Context()).SourceDirs()
 }
 
 func (b *building) listedAfter(earlier, line string) bool {

@@ -92,6 +92,7 @@ type GoWork struct {
 	// See [program.Outline].
 	Caches      func() []cachedfile.Cache
 	ReadPaths   func() []string
+	SourceDirs  func() []string
 	ListedAfter func(earlier, line string) bool
 }
 

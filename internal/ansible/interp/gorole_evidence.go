@@ -45,6 +45,7 @@ func (r *builtRole) noteWriter(w *walker, t *project.Task, s *goStep, view *vars
 	next.files = next.namedFiles()
 	w.run.cached.Add(next.files)
 	r.watchCopies(w, next)
+	w.run.embedded.Add(r.own.work.SourceDirs())
 	r.writers = append(r.writers, next)
 }
 

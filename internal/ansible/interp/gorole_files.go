@@ -83,7 +83,8 @@ type builtRole struct {
 	writers []writer
 	builds  buildSteps
 
-	refreshed struct{ changes, writers int } // how many [builtRole.refreshNamedFiles] has seen
+	refreshed  struct{ changes, writers int } // how many [builtRole.refreshNamedFiles] has seen
+	embeddedAt int                            // changes as of the last [builtRole.warnOfEmbeddedFiles]
 
 	conceal func(string)
 	missed  stepList // see gorole_missed.go

@@ -38,6 +38,7 @@ func (r *builtRole) watchCopies(w *walker, next writer) {
 
 // warnOfOldContent precedes a step that the other checks have let pass.
 func (b *builtSteps) warnOfOldContent(w *walker, s *goStep) {
+	b.role.warnOfEmbeddedFiles(w, s)
 	if b.role.scripts == 0 || s.section == inRescue || localuse.TestsOrigin(s.Task) {
 		return
 	}
@@ -53,6 +54,17 @@ func (b *builtSteps) warnOfOldContent(w *walker, s *goStep) {
 	if found && !b.role.hasNamed(s.Step, file.Path()) { // a local step that names the file may be restoring it
 		w.notice(warning.LocalFile.Labelf("%s has the old content of %s; "+
 			"unless that is intended, make the file before the role, and read it in each build", line, file.Path()))
+	}
+}
+
+// warnOfEmbeddedFiles looks at them once after each change.
+func (r *builtRole) warnOfEmbeddedFiles(w *walker, next *goStep) {
+	if r.embeddedAt == r.changes || next.section == inRescue || localuse.TestsOrigin(next.Task) {
+		return
+	}
+	r.embeddedAt = r.changes
+	for _, change := range w.run.embedded.Changes() {
+		w.notice(warning.LocalFile.Label(change.String()))
 	}
 }
 

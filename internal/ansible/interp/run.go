@@ -26,6 +26,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/cachedfile"
 	"github.com/hrun-dev/hrun/internal/program/durable"
+	"github.com/hrun-dev/hrun/internal/program/embedded"
 	"github.com/hrun-dev/hrun/internal/program/planinput"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -95,6 +96,7 @@ type Run struct {
 	assigned    assignmentIndex
 	reads       inputs.Reads     // for a saved plan
 	cached      cachedfile.Watch // for Go roles
+	embedded    embedded.Watch   // likewise
 	buildStarts sync.Map         // when a host last began a build step of one, by its place
 
 	// Likewise, in check mode:

@@ -57,6 +57,7 @@ type builder struct {
 	caches          caches
 	observed        observedCaches
 	oldUses         oldUses
+	embeds          embeds
 	retries         retries
 	inputs          inputs
 	readFiles       readFiles

@@ -33,6 +33,7 @@ func (b *builder) watchCaches(at int) {
 	all := outline.Caches()
 	b.watchNamedFiles(at)
 	b.watchCopies(at)
+	b.embeds.watch.Add(outline.SourceDirs())
 	watch.Refresh(all, at)
 	if len(all) == 0 {
 		return

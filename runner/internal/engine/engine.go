@@ -114,6 +114,7 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 	err = b.saveEarlyReads(ctx, err)
 	err = b.refuseRetry(err)
 	b.warnOfOldUses()
+	b.warnOfOldEmbeds()
 	if err != nil {
 		return b.done, err
 	}

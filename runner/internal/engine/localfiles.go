@@ -37,6 +37,7 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	}
 	cacheUsers := c.checkCaches()
 	c.findOldUses()
+	c.findOldEmbeds()
 	c.noteForRetry()
 	c.collected.EndStage()
 	c.checkObservedCaches(cacheUsers)

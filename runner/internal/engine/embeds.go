@@ -1,0 +1,64 @@
+package engine
+
+import (
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/program/embedded"
+	"github.com/hrun-dev/hrun/internal/program/localuse"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/tasks"
+)
+
+// embeds follows the files that the recipes have from go:embed.
+//
+// Invariant: the run warns if it changes one, and then runs a step that may have its content.
+type embeds struct {
+	watch   embedded.Watch
+	changes []embedded.Change // as of the last stage that has written a local file
+	used    []embedded.Change // those that such a step has followed
+}
+
+// findOldEmbeds follows a stage.
+func (c *comparison) findOldEmbeds() {
+	e := &c.embeds
+	if len(e.changes) > 0 {
+		e.noteUse(c.stepsReached())
+	}
+	writes := c.inputWrites()
+	if len(writes) == 0 {
+		return
+	}
+	e.changes = e.watch.Changes()
+	if len(e.changes) > 0 {
+		e.noteUse(c.following(writes, c.stepsReached()))
+	}
+}
+
+// noteUse takes steps that have run after the changes.
+func (e *embeds) noteUse(steps []stepid.Step) {
+	mayHaveContent := func(s stepid.Step) bool {
+		task, _ := s.FileUse.Task.(tasks.Task)
+		kept, _ := localuse.Kept(task, s.Texts)
+		return len(kept) > 0
+	}
+	if !slices.ContainsFunc(steps, mayHaveContent) {
+		return
+	}
+	for _, change := range e.changes {
+		isNoted := slices.ContainsFunc(e.used, func(u embedded.Change) bool { return u.Line == change.Line })
+		if !isNoted {
+			e.used = append(e.used, change)
+		}
+	}
+}
+
+// warnOfOldEmbeds is called at the end of a run. It leaves out what [builder.warnOfOldUses] names more exactly.
+func (b *builder) warnOfOldEmbeds() {
+	for _, change := range b.embeds.used {
+		isNamed := slices.ContainsFunc(b.oldUses.found, func(u oldUse) bool { return slices.Contains(change.Paths, u.file.Path()) })
+		if !isNamed {
+			b.run.events.Warn(warning.LocalFile.Label(change.String()))
+		}
+	}
+}
