@@ -21,7 +21,6 @@ type Book struct {
 
 	mu            sync.Mutex
 	byOwner       map[string]*Description
-	bySecondOwner map[string]*Description // see [Description.secondOwner]
 	byFormerOwner map[string]*Description
 
 	byMachine map[string][]*Description // those that have tasks there; see [Book.Close]
@@ -32,8 +31,7 @@ type Book struct {
 func NewBook(from gitrepo.Checkout, scope ...string) *Book {
 	return &Book{
 		scope: scope, repository: repositoryOf(from),
-		byOwner: map[string]*Description{}, bySecondOwner: map[string]*Description{}, byFormerOwner: map[string]*Description{},
-		byMachine: map[string][]*Description{},
+		byOwner: map[string]*Description{}, byFormerOwner: map[string]*Description{}, byMachine: map[string][]*Description{},
 	}
 }
 
@@ -55,7 +53,6 @@ func (b *Book) Of(project, origin, host string) *Description {
 			ran: map[Key]bool{}, named: map[Key]bool{}, doubts: map[Key]bool{}, patterns: map[string]bool{}, awaited: map[any][]Key{},
 		}
 		b.byOwner[owner] = d
-		b.bySecondOwner[d.secondOwner()] = d
 	}
 	for _, former := range b.formerScopes {
 		b.byFormerOwner[digest(project, host, digest(former...))] = d
@@ -114,17 +111,25 @@ type file struct {
 }
 
 // fileOn returns the name of the owner's file of claims on a site.
-func (d *Description) fileOn(s Site) string { return d.ownerOn(s) + digest(s.Name) }
+func (d *Description) fileOn(s Site) string {
+	owner, _ := d.ownerOn(s)
+	return owner + digest(s.Name)
+}
 
 func (b *Book) files(s Site) (all []file) {
 	machine := digest(s.Name)
+	listed := b.ownersOn(s)
 	for _, name := range slices.Sorted(maps.Keys(s.Record.Claims)) {
 		if len(name) != 2*digestLength { // such as one that was being written
 			continue
 		}
 		f := file{name: name, isHere: name[digestLength:] == machine}
 		f.claims, f.err = parseClaims(s.Record.Claims[name])
-		f.owner, f.isFormer = b.ownerOf(s, name[:digestLength], f.claims)
+		d, isListed := listed[name[:digestLength]]
+		if !isListed {
+			d, f.isFormer = b.ownerOf(name[:digestLength], f.claims)
+		}
+		f.owner = d
 		all = append(all, f)
 	}
 	return all
@@ -186,7 +191,7 @@ func (b *Book) storeClaims(s Site) sh.Script {
 			stored[f.owner] = f
 		}
 	}
-	var notes, writes, releases []sh.Script
+	var lists, writes, releases []sh.Script
 	dropped := b.droppedClaims(s, files)
 	confirmed := map[effect.Resource]bool{}
 	for d, f := range stored {
@@ -199,9 +204,9 @@ func (b *Book) storeClaims(s Site) sh.Script {
 		for _, c := range claims {
 			confirmed[c.Resource] = true
 		}
-		note := d.noteRepository(s)
-		if note != "" && len(claims) > 0 {
-			notes = append(notes, note)
+		_, list := d.ownerOn(s)
+		if list != "" && len(claims) > 0 {
+			lists = append(lists, list)
 		}
 		text := formatClaims(claims)
 		if text != formatClaims(f.claims) || f.err != nil || rewrites != nil {
@@ -209,11 +214,11 @@ func (b *Book) storeClaims(s Site) sh.Script {
 			releases = append(releases, rewrites...)
 		}
 	}
-	slices.Sort(notes)
+	slices.Sort(lists)
 	slices.Sort(writes)
 	slices.Sort(releases)
 	// In this order, a claim is in its new file before it leaves the old one.
-	scripts := slices.Concat(notes, storeDropped(s, dropped, confirmed), writes, releases)
+	scripts := slices.Concat(lists, storeDropped(s, dropped, confirmed), writes, releases)
 	if len(scripts) == 0 {
 		return ""
 	}

@@ -43,17 +43,23 @@ func (s *search) candidates() []*candidate {
 	for _, r := range s.doubted {
 		doubted.add(s.links, r)
 	}
+	ofOthers := newPathSet() // what other owners claim or need
+	for r, l := range s.lapsed {
+		if l.reason == claimedByOthers {
+			ofOthers.add(s.links, r)
+		}
+	}
 	found := map[string]*candidate{}
 	for _, r := range s.lapsedPaths() {
 		own := s.links.physical(r.Name)
-		if needed.has(own) {
+		if needed.has(own) || ofOthers.has(own) && s.lapsed[r].reason != claimedByOthers {
 			continue
 		}
 		if c := cmp.Or(found[own], s.newCandidate(r, own)); c != nil {
 			c.lapse = c.lapse.join(s.lapsed[r])
 			found[own] = c
 		}
-		for dir := path.Dir(own); !needed.has(dir); dir = path.Dir(dir) {
+		for dir := path.Dir(own); !needed.has(dir) && !ofOthers.has(dir); dir = path.Dir(dir) {
 			latest := s.Record.Paths[dir]
 			if found[dir] == nil && latest.Created && latest.Left.Type == hostrecord.Directory {
 				found[dir] = &candidate{Latest: latest, isDated: hasDate(s.Record, dir)}

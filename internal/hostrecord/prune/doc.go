@@ -14,5 +14,5 @@
 //
 //	OWNERMACHINE          what the owner describes there, or has described; see claim.go
 //	OWNERMACHINE.dropped  what it has left to other owners; see dropped.go
-//	OWNER.repository      whose name that is; see repository.go
+//	OWNER.repositories    that have used this name; see repository.go
 package prune

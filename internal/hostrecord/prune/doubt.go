@@ -16,7 +16,7 @@ type doubt struct {
 	routine bool
 }
 
-const claimedByOthers = "another project, playbook, inventory or host name still claims it; apply that, or remove its claims if it is gone"
+const claimedByOthers = "another project, playbook, inventory or host name still claims it"
 
 // stillDescribes reports whether the very call that has made a claim is still there. It may declare less once
 // it is in sync, or have been skipped.

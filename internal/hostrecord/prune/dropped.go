@@ -43,30 +43,30 @@ func (b *Book) droppedClaims(s Site, files []file) map[string][]claim {
 	return all
 }
 
-// droppedFrom takes the claims of another owner. If that may be a new owner's former name, it returns those that
-// the new one lacks. They must be from a play that it also has, or from the same playbooks or recipes.
-func (d *Description) droppedFrom(s Site, claims []claim) []claim {
-	var shared int
-	var lacking []claim
-	plays := map[Key]bool{}
+// anotherOwner is the place of a claim that a new owner has not made itself, so that only a pick removes its path.
+const anotherOwner Key = 1
+
+// droppedFrom takes the claims of another owner. If a new owner may be the same, as after a change of its origin, it
+// returns those that the new one lacks.
+func (d *Description) droppedFrom(s Site, claims []claim) (lacking []claim) {
+	var shared, others int
 	for _, c := range claims {
 		switch {
 		case d.managed[s.Name][c.Resource] != nil:
 			shared++
-			if c.isInterpreted() {
-				plays[c.play()] = true
-			}
-		case isWorthNaming(s.Record, c):
+		case !isWorthNaming(s.Record, c):
+		case slices.Equal(latestOf(s.Record, c).Run.Sources, d.Sources):
+			c.places = []Key{anotherOwner}
 			lacking = append(lacking, c)
+		default:
+			others++
 		}
 	}
-	if shared < len(lacking) { // they have little in common
+	hasMuchInCommon := shared >= len(lacking)+others || d.Incomplete && shared > 0
+	if !hasMuchInCommon {
 		return nil
 	}
-	return slices.DeleteFunc(lacking, func(c claim) bool {
-		hasPlay := c.isInterpreted() && plays[c.play()]
-		return !hasPlay && !slices.Equal(latestOf(s.Record, c).Run.Sources, d.Sources)
-	})
+	return lacking
 }
 
 // storeDropped returns the scripts that bring the files of dropped claims up to date. Confirmed has the resources

@@ -3,15 +3,14 @@ package prune_test
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/inventory"
-	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-const claimedByOthers = " (another project, playbook, inventory or host name still claims it; apply that, or remove its claims if it is gone)"
+const claimedByOthers = " (another project, playbook, inventory or host name still claims it)"
 
 // renames give a lab's run another owner.
 func renames() map[string]func(l *lab) {
@@ -22,9 +21,11 @@ func renames() map[string]func(l *lab) {
 	}
 }
 
-// removeClaimsOn removes the files of the owners that claim a path, as the manual says.
-func (l *lab) removeClaimsOn(name string) {
-	l.run(hostrecord.Enter + `cd claims && grep -lF '/` + sh.Script(name) + `"' * | grep -vF . | xargs rm`)
+// removeOtherOwner removes the file of claims that a check names.
+func (l *lab) removeOtherOwner() {
+	l.Helper()
+	warnings := strings.Join(l.check().Warnings, "\n")
+	l.must(os.Remove(regexp.MustCompile(`/\S+/claims/\w+`).FindString(warnings)))
 }
 
 func TestLeftoverAfterARenameIsNamed(t *testing.T) {
@@ -42,7 +43,7 @@ func TestLeftoverAfterARenameIsNamed(t *testing.T) {
 			l.expect("picked", l.picked("sudoers-bob"), "")
 			l.expect("after an apply", l.listed(), "sudoers-bob"+claimedByOthers)
 
-			l.removeClaimsOn("sudoers-bob")
+			l.removeOtherOwner()
 			l.expect("without the old owner", l.pruned(), "sudoers-bob")
 			l.apply()
 			l.expect("files of dropped claims", strings.Join(l.droppedFiles(), " "), "")
@@ -57,16 +58,37 @@ func (l *lab) droppedFiles() []string {
 }
 
 func TestLeftoverFromBeforeARenameIsNamed(t *testing.T) {
-	for _, name := range []string{"playbook", "project"} {
-		t.Run(name, func(t *testing.T) {
-			l := withLeftover(t)
-			renames()[name](l)
-			l.tasks(admins + `[alice]}}`)
-			l.expect("before an apply", l.listed(), "sudoers-bob"+claimedByOthers)
-			l.expect("pruned", l.pruned(), "")
-			l.expect("after an apply", l.listed(), "sudoers-bob"+claimedByOthers)
-		})
+	l := withLeftover(t)
+	renames()["project"](l)
+	l.expect("before an apply", l.listed(), "sudoers-bob"+claimedByOthers)
+	l.expect("pruned", l.pruned(), "")
+	l.expect("after an apply", l.listed(), "sudoers-bob"+claimedByOthers)
+	l.removeOtherOwner()
+	l.expect("pruned without the old owner", l.pruned(), "")
+	l.expect("picked", l.picked("sudoers-bob"), "sudoers-bob")
+}
+
+func TestFirstRunAfterARenameMayBePartial(t *testing.T) {
+	const kept = `{FILE(a), tags: one}, {FILE(b)}, {FILE(c)}`
+	l := newLab(t)
+	l.tasks(kept + `, {FILE(gone)}`)
+	l.apply()
+	renames()["project"](l)
+	l.tasks(kept)
+	l.apply(func(s *settings) { s.Filter.Tags = []string{"one"} })
+	l.expect("listed", l.listed(), "gone"+claimedByOthers)
+}
+
+func TestDroppedClaimLeavesWhatAnotherOwnerNeeds(t *testing.T) {
+	const link = `{file: {src: cert, dest: "{{ r }}/current", state: link}}`
+	l := newLab(t)
+	for _, step := range [][2]string{{"site.yml", `{FILE(cert)}, ` + link}, {"other.yml", link}, {"site.yml", `{FILE(cert)}`}} {
+		l.playbook = step[0]
+		l.tasks(step[1])
+		l.apply()
 	}
+	l.tasks(`{FILE(own)}`)
+	l.expect("picked", l.picked("."), "")
 }
 
 func TestRecipeFromAnotherOriginNamesItsLeftover(t *testing.T) {
@@ -117,8 +139,7 @@ func TestNewHostDoesNotNameWhatOthersHaveDelegated(t *testing.T) {
 
 func TestDroppedClaimsCostNoFurtherWrite(t *testing.T) {
 	l := withLeftover(t)
-	l.playbook = "main.yml"
-	l.tasks(admins + `[alice]}}`)
+	renames()["project"](l)
 	l.apply()
 	with := l.apply().Hosts["a"].Trips
 	l.must(os.Remove(l.droppedFiles()[0]))

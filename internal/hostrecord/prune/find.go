@@ -22,6 +22,8 @@ type Leftover struct {
 	Pickable bool     // it is Kept, but hrun has created it, so a pick is worth suggesting
 	Picks    []string // those of the [Selection] that cover it
 
+	ClaimedIn []string // the paths of the files in which other owners claim it
+
 	Selected bool    // the run is to remove it
 	Removal  Removal // if it is Selected
 }
@@ -58,6 +60,8 @@ type lapse struct {
 	changed bool // see [claim]
 	hasTask bool // a task that has made it is still there
 	isKept  bool // an owner in the run keeps its claim, even if other owners have one
+
+	claimedIn []string // see [Leftover.ClaimedIn]
 }
 
 // isQuiet reports whether only a run that prunes names the resource.
@@ -71,6 +75,7 @@ func (l lapse) join(other lapse) lapse {
 		l.doubt = other.doubt
 	}
 	l.makers = slices.Concat(l.makers, other.makers)
+	l.claimedIn = slices.Concat(l.claimedIn, other.claimedIn)
 	l.changed = l.changed || other.changed
 	l.hasTask = l.hasTask || other.hasTask
 	l.isKept = l.isKept || other.isKept
@@ -127,7 +132,7 @@ func (s *search) readClaims(b *Book) error {
 	}
 	for _, f := range files {
 		if f.err != nil {
-			return fmt.Errorf("%s: %w", path.Join(s.Record.Dir, "claims", f.name), f.err)
+			return fmt.Errorf("%s: %w", s.pathOf(f), f.err)
 		}
 		for _, c := range f.claims {
 			s.claimed[c.Resource] = true
@@ -154,10 +159,12 @@ func (s *search) readClaims(b *Book) error {
 	return nil
 }
 
+func (s Site) pathOf(f file) string { return path.Join(s.Record.Dir, "claims", f.name) }
+
 // lapseOf returns a lapse without makers for a claim that is not worth naming here.
 func (s *search) lapseOf(f file, c claim) lapse {
 	if f.owner == nil {
-		return lapse{doubt: doubt{reason: claimedByOthers, routine: true}}
+		return lapse{doubt: doubt{reason: claimedByOthers, routine: true}, claimedIn: []string{s.pathOf(f)}}
 	}
 	l := lapse{doubt: f.owner.doubtOf(c), changed: c.changed, hasTask: f.owner.hasTask(c)}
 	if f.isFormer && !l.routine {

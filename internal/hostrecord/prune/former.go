@@ -1,7 +1,6 @@
 package prune
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -20,14 +19,10 @@ func (b *Book) AddFormerScope(scope []string) { b.formerScopes = append(b.former
 
 // ownerOf returns the owner of some claims if that takes part in the run, and otherwise nil. A former name may be
 // the present name of another recipe or project, so it only counts until this release stores claims under it.
-func (b *Book) ownerOf(s Site, owner string, claims []claim) (d *Description, isFormer bool) {
-	d = cmp.Or(b.byOwner[owner], b.bySecondOwner[owner])
+func (b *Book) ownerOf(owner string, claims []claim) (d *Description, isFormer bool) {
 	isInUse := slices.ContainsFunc(claims, func(c claim) bool { return len(c.places) > 0 })
-	switch {
-	case d != nil && d.ownerOn(s) == owner:
-		return d, false
-	case d != nil || isInUse:
-		return nil, false
+	if b.byOwner[owner] != nil || isInUse {
+		return b.byOwner[owner], false
 	}
 	return b.byFormerOwner[owner], b.byFormerOwner[owner] != nil
 }

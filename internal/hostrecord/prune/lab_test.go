@@ -136,6 +136,7 @@ func (l *lab) listed(change ...func(*settings)) string {
 	for _, w := range l.check(change...).Warnings {
 		m := leftoverWarning.FindStringSubmatch(w)
 		switch {
+		case strings.Contains(w, "remove the old claims"): // see [lab.removeOtherOwner]
 		case m == nil && strings.Contains(w, "leftover"):
 			all = append(all, w)
 		case m == nil:

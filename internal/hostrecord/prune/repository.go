@@ -1,95 +1,178 @@
 package prune
 
 import (
-	"cmp"
 	"fmt"
 	"path"
+	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/localos/gitrepo"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // Two repositories can have the same owner, as when an inventory is copied together with the project's name. So a
-// site notes which repository has first stored claims as that owner. On that site, any other repository is an owner
-// of its own.
+// site lists the repositories that have stored claims as that owner. The first keeps the owner's name there, and each
+// of the others gets its own.
 //
-// Invariant: forks, mirrors and moved clones are one repository. So are two that git cannot tell apart.
+// Invariant: the list only grows, so that a repository keeps its name.
 
-// The note is in a file with the owner's name and this suffix. Its one line has a version and three keys:
+// The list is in a file with the owner's name and this suffix. It has a line for each repository, with keys as in claims:
 //
-//	repository 1 ORIGIN NAME FIRST
+//	repositories 1
+//	PLACES NAMES FIRSTS
+//	end
 const (
-	repositorySuffix = ".repository"
-	repositoryFormat = "repository 1 %x %x %x\n"
+	repositoriesSuffix = ".repositories"
+	repositoriesHeader = "repositories 1\n"
 )
 
-// repository has the keys by which a git repository is recognized. One that is not known is 0.
+// repository has the keys by which a git repository is recognized, from one or more of its clones.
 type repository struct {
-	origin Key // its address, or its directory if it has none
-	name   Key // the last element of that address
-	first  Key // its first commit
+	places []Key // the addresses of their origins, or the directory of one that has none
+	names  []Key // see [nameIn]; of their origins and upstreams
+	firsts []Key // their first commits
 }
 
+// repositoryOf returns the zero value if git tells neither an origin nor a first commit.
 func repositoryOf(c gitrepo.Checkout) (r repository) {
-	if c.Top != "" {
-		r.origin = KeyOf(cmp.Or(c.Origin, c.Top))
+	if c.First != "" && !c.IsShallow {
+		r.firsts = []Key{KeyOf(c.First)}
+		r.places = []Key{KeyOf(c.Top)}
 	}
 	if c.Origin != "" {
-		r.name = KeyOf(path.Base(c.Origin))
+		r.places = []Key{KeyOf(c.Origin)}
+		r.names = []Key{nameIn(c.Origin)}
 	}
-	if c.First != "" && !c.IsShallow {
-		r.first = KeyOf(c.First)
+	if c.Origin != "" && c.Upstream != "" {
+		r.names = append(r.names, nameIn(c.Upstream))
 	}
 	return r
+}
+
+// nameIn returns the key of the last two elements of an address, such as "ops/shop". Mirrors usually keep them, and so
+// do the addresses of one server for SSH and HTTPS.
+func nameIn(address string) Key {
+	address = strings.ToLower(strings.ReplaceAll(address, "/_git/", "/")) // as in Azure DevOps
+	return KeyOf(path.Base(path.Dir(address)), path.Base(address))
+}
+
+func shareKey(a, b []Key) bool {
+	return slices.ContainsFunc(a, func(k Key) bool { return slices.Contains(b, k) })
 }
 
 // is reports whether two repositories are known to be the same.
 func (r repository) is(other repository) bool {
-	return r.origin != 0 && r.origin == other.origin || r.first != 0 && r.first == other.first
+	return shareKey(r.places, other.places) || shareKey(r.firsts, other.firsts)
 }
 
-// differsFrom reports whether there is a sign that two repositories are unrelated. A shallow clone lacks its first
-// commit, and may be from a fork or a mirror, so it goes by its name.
-func (r repository) differsFrom(other repository) bool {
+// mayBe reports whether nothing rules that out. A shallow clone lacks its first commit, and may be from a mirror,
+// so it goes by its name.
+func (r repository) mayBe(other repository) bool {
+	if r.firsts != nil && other.firsts != nil {
+		return r.is(other)
+	}
+	return r.names == nil || other.names == nil || shareKey(r.names, other.names)
+}
+
+// with adds the keys of another clone, as far as there is room.
+func (r repository) with(clone repository) repository {
+	add := func(keys, more []Key) []Key {
+		for _, k := range more {
+			if len(keys) < maxKeys {
+				keys = withKey(keys, k)
+			}
+		}
+		return keys
+	}
+	return repository{add(r.places, clone.places), add(r.names, clone.names), add(r.firsts, clone.firsts)}
+}
+
+// repositories is the list of one owner on a site.
+type repositories []repository
+
+// add returns the list with a clone, and the index of its repository. That is -1 for the zero value, if it may be any
+// of several.
+func (list repositories) add(clone repository) (_ repositories, index int) {
+	index = slices.IndexFunc(list, clone.is)
+	if index >= 0 {
+		list = slices.Clone(list)
+		list[index] = list[index].with(clone)
+		return list, index
+	}
+	index = slices.IndexFunc(list, clone.mayBe)
 	switch {
-	case r.is(other):
-		return false
-	case r.first != 0 && other.first != 0:
-		return true
+	case index >= 0 && !slices.ContainsFunc(list[index+1:], clone.mayBe):
+		return list, index
+	case clone.places != nil:
+		return append(slices.Clip(list), clone), len(list)
+	case len(list) == 0:
+		return nil, 0
 	}
-	return r.name != 0 && other.name != 0 && r.name != other.name
+	return list, -1
 }
 
-// notedRepository returns the one that a site has for an owner. It is zero if the note is missing or cannot be read.
-func notedRepository(s Site, owner string) (r repository) {
-	_, err := fmt.Sscanf(s.Record.Claims[owner+repositorySuffix], repositoryFormat, &r.origin, &r.name, &r.first)
-	if err != nil {
-		return repository{}
+func (list repositories) format() string {
+	text := repositoriesHeader
+	for _, r := range list {
+		text += fmt.Sprintln(joinKeys(r.places), joinKeys(r.names), joinKeys(r.firsts))
 	}
-	return r
+	return text + trailer
 }
 
-// ownerOn returns the name that an owner has on a site.
-func (d *Description) ownerOn(s Site) string {
-	if d.repository.differsFrom(notedRepository(s, d.owner)) {
-		return d.secondOwner()
+// parseRepositories takes an empty text for an empty list.
+func parseRepositories(text string) (list repositories, ok bool) {
+	if strings.TrimSpace(text) == "" {
+		return nil, true
 	}
-	return d.owner
+	body, isKnown := strings.CutPrefix(text, repositoriesHeader)
+	body, isWhole := strings.CutSuffix(strings.TrimRight(body, "\n")+"\n", trailer)
+	for line := range strings.Lines(body) {
+		var keys [3][]Key
+		fields := strings.Fields(line)
+		if len(fields) != len(keys) {
+			return nil, false
+		}
+		for i, field := range fields {
+			keys[i], ok = parseKeys(field)
+			if !ok {
+				return nil, false
+			}
+		}
+		list = append(list, repository{keys[0], keys[1], keys[2]})
+	}
+	return list, isKnown && isWhole
 }
 
-// secondOwner returns the owner's name on a site where another repository has come first.
-func (d *Description) secondOwner() string { return digest(d.owner, d.repository.origin.String()) }
-
-// noteRepository returns the script that notes the owner's repository on a site, or "" if there is nothing to add.
-func (d *Description) noteRepository(s Site) sh.Script {
-	own := d.repository
-	noted := notedRepository(s, d.owner)
-	own.name = cmp.Or(own.name, noted.name)
-	own.first = cmp.Or(own.first, noted.first)
-	isFirst := noted.origin == 0 && own.origin != 0
-	hasChanged := d.repository.is(noted) && (own.name != noted.name || own.first != noted.first)
-	if !isFirst && !hasChanged {
-		return ""
+// ownerOn returns the name that an owner has on a site, and the script that stores what the site's list lacks. If
+// its repository cannot be told, it gets a name that none of those has.
+func (d *Description) ownerOn(s Site) (owner string, store sh.Script) {
+	name := d.owner + repositoriesSuffix
+	stored, ok := parseRepositories(s.Record.Claims[name])
+	if !ok {
+		return digest(d.owner, "damaged"), ""
 	}
-	return writeClaims(d.owner+repositorySuffix, fmt.Sprintf(repositoryFormat, uint32(own.origin), uint32(own.name), uint32(own.first)))
+	list, index := stored.add(d.repository)
+	if list.format() != stored.format() {
+		store = writeClaims(name, list.format())
+	}
+	if index == 0 {
+		return d.owner, store
+	}
+	return digest(d.owner, fmt.Sprint(index)), store
+}
+
+// ownersOn returns the owners of the run that have a list on a site, by their names there. Where that is not
+// their usual name, the usual one has nil.
+func (b *Book) ownersOn(s Site) map[string]*Description {
+	owners := map[string]*Description{}
+	for name := range s.Record.Claims {
+		usual, isList := strings.CutSuffix(name, repositoriesSuffix)
+		d := b.byOwner[usual]
+		if isList && d != nil {
+			owner, _ := d.ownerOn(s)
+			owners[usual] = nil
+			owners[owner] = d
+		}
+	}
+	return owners
 }

@@ -17,7 +17,8 @@ import (
 const gitFunctions = `
 git() { command git -c user.name=test -c user.email=test@example.com "$@"; }
 create() { git init -q "$1" && git -C "$1" commit -q --allow-empty -m "$1" && git -C "$1" commit -q --allow-empty -m second; }
-origin() { git -C "$1" config remote.origin.url "git@git.example:$2"; }
+remote() { git -C "$1" config "remote.$2.url" "$3"; }
+origin() { remote "$1" origin "git@git.example:$2"; }
 clone() { git clone -q "$1" "$2"; }
 shallow() { git clone -q --depth 1 "file://$PWD/$1" "$2"; }
 `
@@ -44,7 +45,7 @@ func TestUnrelatedRepositoriesKeepTheirFiles(t *testing.T) {
 	for name, script := range map[string]string{
 		"without origins": "create one; create two",
 		"with one name":   "create one; create two; origin one web/infra; origin two db/infra",
-		"shallow":         "create a; create b; shallow a one; shallow b two; origin one ops/shop; origin two ops/blog",
+		"shallow":         "create a; create b; shallow a one; shallow b two; origin one web/infra; origin two db/infra",
 		"before a commit": "git init -q one; git init -q two; origin one ops/shop; origin two ops/blog",
 		"one is shallow":  "create one; create b; shallow b two; origin one ops/shop; origin two ops/blog",
 	} {
@@ -66,12 +67,13 @@ func TestUnrelatedRepositoriesKeepTheirFiles(t *testing.T) {
 
 func TestClonesOfOneRepositoryPruneForEachOther(t *testing.T) {
 	for name, script := range map[string]string{
-		"moved":               "create one; cp -r one two",
-		"renamed fork":        "create one; clone one two; origin one ops/shop; origin two ann/store",
-		"shallow mirror":      "create one; shallow one two; origin one ops/shop; origin two mirror/shop",
-		"shallow, then whole": "create two; shallow two one; origin one ops/shop; origin two ann/shop",
-		"rewritten history":   "create one; create two; origin one ops/shop; origin two ops/shop",
-		"published later":     "create one; shallow one two; origin two ops/shop",
+		"moved":             "create one; cp -r one two",
+		"renamed fork":      "create one; clone one two; origin one ops/shop; origin two ann/store",
+		"shallow mirror":    "create one; shallow one two; origin one ops/shop; remote two origin https://mirror.example/scm/Ops/_git/shop",
+		"shallow upstream":  "create two; shallow two one; origin one ops/shop; origin two ann/shop; remote two upstream git.example:ops/shop",
+		"without git":       "create one; origin one ops/shop",
+		"rewritten history": "create one; create two; origin one ops/shop; origin two ops/shop",
+		"published later":   "create one; shallow one two; origin two ops/shop",
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t)
@@ -84,7 +86,7 @@ func TestClonesOfOneRepositoryPruneForEachOther(t *testing.T) {
 	}
 }
 
-func TestNoteFollowsItsRepository(t *testing.T) {
+func TestListFollowsItsRepository(t *testing.T) {
 	l := newLab(t)
 	l.checkOut("create one; origin one ops/shop")
 	l.in("one", "alice", "bob")
@@ -93,16 +95,18 @@ func TestNoteFollowsItsRepository(t *testing.T) {
 		l.checkOut(change)
 		l.apply()
 	}
-	l.checkOut("shallow one job; origin job mirror/store")
+	l.checkOut("shallow one job; remote job origin mirror.example:ops/store")
 	l.in("job", "alice")
 	l.expect("pruned", l.pruned(), "bob")
 }
 
 func TestForksCostNoRoundTrip(t *testing.T) {
 	l := newLab(t)
-	l.checkOut("create one; shallow one job; clone one two; origin one ops/shop; origin job ops/shop; origin two ann/shop")
-	l.in("one", "alice")
-	l.apply()
+	l.checkOut("create one; shallow one job; clone one two; origin one ops/shop; origin job ops/shop; origin two ann/fork")
+	for _, project := range []string{"one", "two"} {
+		l.in(project, "alice")
+		l.apply()
+	}
 	want := l.apply().Hosts["a"].Trips
 	for _, project := range []string{"two", "job", "one"} {
 		l.in(project, "alice")
@@ -113,8 +117,45 @@ func TestForksCostNoRoundTrip(t *testing.T) {
 	}
 }
 
-// The notes and the names of second owners are stored on hosts.
-func TestStoredRepository(t *testing.T) {
+func TestForkOfTheSecondRepository(t *testing.T) {
+	l := newLab(t)
+	l.checkOut("create one; create two; clone two fork")
+	l.in("one", "alice")
+	l.apply()
+	l.in("two", "bob", "carol")
+	l.apply()
+	l.in("fork", "bob")
+	l.expect("pruned", l.pruned(), "carol")
+}
+
+func TestRunThatMayBeOfEitherRepositoryPrunesNothing(t *testing.T) {
+	l := newLab(t)
+	l.checkOut("create one; create two")
+	l.in("one", "alice")
+	l.apply()
+	l.in("two", "bob")
+	l.apply()
+	l.in("exported", "carol")
+	l.expect("pruned without git", l.pruned(), "")
+
+	l.run(hostrecord.Enter + `for f in claims/*.repositories; do echo damaged >"$f"; done`)
+	l.in("two", "bob")
+	l.expect("pruned with a damaged list", l.pruned(), "")
+}
+
+func TestRepositoryIsListedOnceItCanBeTold(t *testing.T) {
+	l := newLab(t)
+	l.in("one", "alice")
+	for _, script := range []string{"git init -q one", "create one; create two"} {
+		l.checkOut(script)
+		l.apply()
+	}
+	l.in("two", "bob")
+	l.expect("pruned", l.pruned(), "")
+}
+
+// The lists and the names of further owners are stored on hosts.
+func TestStoredRepositories(t *testing.T) {
 	l := newLab(t)
 	l.must(os.MkdirAll(l.state, 0o700))
 	for _, c := range []gitrepo.Checkout{
@@ -126,7 +167,7 @@ func TestStoredRepository(t *testing.T) {
 		book.Close()
 		l.run(book.Store(l.site(), hostrecord.Run{}, strings.Clone))
 	}
-	want, err := os.ReadFile(filepath.Join("testdata", "repository-1.txt"))
+	want, err := os.ReadFile(filepath.Join("testdata", "repositories-1.txt"))
 	l.must(err)
 	l.expect("claims", l.run(hostrecord.Enter+"cd claims && LC_ALL=C && for f in *; do echo $f; cat $f; done"), string(want))
 }

@@ -19,7 +19,8 @@ const timeout = 10 * time.Second
 type Checkout struct {
 	Top    string // the directory that has .git
 	Prefix string // from there to the directory, with a slash at its end
-	Origin string // see [Origin]
+
+	Origin, Upstream string // the addresses of those remotes; see [Remote]
 
 	Commit    string // that is checked out
 	First     string // the oldest commit that the checkout has of its history
@@ -33,7 +34,8 @@ func Of(ctx context.Context, dir string) Checkout {
 		return Checkout{}
 	}
 	c := Checkout{Top: top}
-	c.Origin, _ = Origin(ctx, top)
+	c.Origin, _ = Remote(ctx, top, "origin")
+	c.Upstream, _ = Remote(ctx, top, "upstream")
 	head, _ := git(ctx, "-C", dir, "rev-parse", "HEAD", "--is-shallow-repository", "--show-prefix")
 	lines := strings.SplitN(head+"\n\n", "\n", 3)
 	c.Commit = lines[0]
@@ -43,11 +45,11 @@ func Of(ctx context.Context, dir string) Checkout {
 	return c
 }
 
-// Origin returns the address of the remote "origin" of the repository at top, or "" if it has none. It leaves out the
+// Remote returns the address of a remote of the repository at top, or "" if there is no such remote. It leaves out the
 // protocol, the port, the login and the suffix, which differ between clones.
-func Origin(ctx context.Context, top string) (string, error) {
+func Remote(ctx context.Context, top, name string) (string, error) {
 	gitDir := "--git-dir=" + filepath.Join(top, ".git") // unlike -C, it overrides the GIT_DIR of a hook
-	address, err := git(ctx, gitDir, "config", "--local", "--default=", "--get", "remote.origin.url")
+	address, err := git(ctx, gitDir, "config", "--local", "--default=", "--get", "remote."+name+".url")
 	address = strings.TrimSpace(address)
 	if address == "" {
 		return "", err
@@ -67,7 +69,7 @@ func canonical(top, address string) string {
 	}
 	u, err := url.Parse(address)
 	if err != nil {
-		return address
+		return address[strings.LastIndex(address, "@")+1:] // without the password
 	}
 	return strings.ToLower(u.Hostname()) + u.Path
 }

@@ -95,6 +95,7 @@ func (r *run) settleLeftovers(ctx context.Context, done []*recipes.Stage, facts 
 	}
 	found := r.fleet.FindLeftovers(ctx, l.Review.selection())
 	r.warnOfLeftovers(found)
+	r.warnOfOtherOwners(found)
 	if l.Review == nil || ctx.Err() != nil {
 		return nil, nil
 	}
@@ -131,6 +132,24 @@ func (r *run) warnOfLeftovers(found []converge.Leftovers) {
 	}
 	for _, text := range texts {
 		r.events.WarnOf(hosts[text][0], strings.Join(hosts[text], ", ")+": "+text)
+	}
+}
+
+// warnOfOtherOwners says what to do about the leftovers that those still claim.
+func (r *run) warnOfOtherOwners(found []converge.Leftovers) {
+	for _, of := range found {
+		var files []string
+		for _, l := range of.Found {
+			files = append(files, l.ClaimedIn...)
+		}
+		slices.Sort(files)
+		host := of.Account.Name
+		isAccepted := r.engine.Accepted != nil && r.engine.Accepted(host, warning.LeftoverKept)
+		if len(files) > 0 && !isAccepted {
+			r.events.WarnOf(host, warning.LeftoverKept.Labelf("%s: apply the other playbook or recipe that claims these leftovers; "+
+				"if it is gone, as after a rename, apply this one, and then remove the old claims from the host: %s",
+				host, printable.Text(strings.Join(slices.Compact(files), " or "))))
+		}
 	}
 }
 

@@ -17,7 +17,7 @@ func belongsTo(top, name string) bool {
 
 // originOf returns the address of a repository's origin, or else its own directory.
 func (n Namer) originOf(ctx context.Context, top string) string {
-	address, err := gitrepo.Origin(ctx, top)
+	address, err := gitrepo.Remote(ctx, top, "origin")
 	if err != nil {
 		n.Warn(warning.HostRecord.Labelf("git cannot tell the origin of %s (%v), so this run counts as another project, and leftovers may be missed or kept", top, err))
 	}
