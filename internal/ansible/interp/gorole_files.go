@@ -83,8 +83,12 @@ type builtRole struct {
 	writers []writer
 	builds  buildSteps
 
-	refreshed  struct{ changes, writers int } // how many [builtRole.refreshNamedFiles] has seen
-	embeddedAt int                            // changes as of the last [builtRole.warnOfEmbeddedFiles]
+	refreshed struct{ changes, writers int } // how many [builtRole.refreshNamedFiles] has seen
+
+	embedded struct { // see [builtRole.warnOfEmbeddedFiles]
+		seen      int64
+		hasWarned bool
+	}
 
 	conceal func(string)
 	missed  stepList // see gorole_missed.go

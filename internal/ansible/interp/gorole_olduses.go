@@ -1,6 +1,7 @@
 package interp
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
@@ -57,14 +58,23 @@ func (b *builtSteps) warnOfOldContent(w *walker, s *goStep) {
 	}
 }
 
-// warnOfEmbeddedFiles looks at them once after each change.
+// watchEmbeddedFiles precedes a play, since any task may change what a later Go role embeds.
+func (w *walker) watchEmbeddedFiles() {
+	if w.check == nil {
+		w.run.embedded.Add(slices.Collect(maps.Keys(w.run.options.GoRoles)))
+	}
+}
+
+// warnOfEmbeddedFiles looks at them once after each change, and until it has warned.
 func (r *builtRole) warnOfEmbeddedFiles(w *walker, next *goStep) {
-	if r.embeddedAt == r.changes || next.section == inRescue || localuse.TestsOrigin(next.Task) {
+	count := w.countLocalChanges() + int64(r.changes)
+	if r.embedded.hasWarned || r.embedded.seen == count || next.section == inRescue || localuse.TestsOrigin(next.Task) {
 		return
 	}
-	r.embeddedAt = r.changes
-	for _, change := range w.run.embedded.Changes() {
+	r.embedded.seen = count
+	for _, change := range w.run.embedded.Changes(r.own.work.SourceDirs()) {
 		w.notice(warning.LocalFile.Label(change.String()))
+		r.embedded.hasWarned = true
 	}
 }
 

@@ -283,6 +283,7 @@ func (p *Play) walk(ctx context.Context, d program.Driver, work func(*walker) er
 		defer workers.publishEdits(w)
 	}
 	describerOf(w).startPlay()
+	w.watchEmbeddedFiles()
 	err := work(w)
 	if err == nil && !w.started && p.expectsStart {
 		err = endUnstarted(w)

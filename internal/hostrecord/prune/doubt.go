@@ -31,6 +31,8 @@ func (d *Description) doubtOf(c claim) doubt {
 	switch {
 	case own.routine:
 		return own
+	case slices.Contains(c.places, anotherOwner):
+		return doubt{reason: "another owner has claimed it, which may not have been this project"}
 	case len(d.otherPlaces(c)) > 0:
 		return doubt{reason: "it has been applied from another directory or program, which may still need it"}
 	case len(c.places) == 0 && d.Place != "":

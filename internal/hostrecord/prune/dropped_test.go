@@ -64,6 +64,7 @@ func TestLeftoverFromBeforeARenameIsNamed(t *testing.T) {
 	l.expect("pruned", l.pruned(), "")
 	l.expect("after an apply", l.listed(), "sudoers-bob"+claimedByOthers)
 	l.removeOtherOwner()
+	l.expect("without the old owner", l.listed(), "sudoers-bob (another owner has claimed it, which may not have been this project)")
 	l.expect("pruned without the old owner", l.pruned(), "")
 	l.expect("picked", l.picked("sudoers-bob"), "sudoers-bob")
 }

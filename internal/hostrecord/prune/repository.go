@@ -2,7 +2,6 @@ package prune
 
 import (
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 
@@ -49,11 +48,12 @@ func repositoryOf(c gitrepo.Checkout) (r repository) {
 	return r
 }
 
-// nameIn returns the key of the last two elements of an address, such as "ops/shop". Mirrors usually keep them, and so
-// do the addresses of one server for SSH and HTTPS.
+// nameIn returns the key of an address without its server, such as "ops/shop", which mirrors usually keep. It leaves
+// out what Bitbucket and Azure DevOps add to only one of a repository's addresses.
 func nameIn(address string) Key {
-	address = strings.ToLower(strings.ReplaceAll(address, "/_git/", "/")) // as in Azure DevOps
-	return KeyOf(path.Base(path.Dir(address)), path.Base(address))
+	_, name, _ := strings.Cut(strings.ToLower(address), "/")
+	name = strings.TrimPrefix(strings.TrimPrefix(name, "scm/"), "v3/")
+	return KeyOf(strings.ReplaceAll(name, "/_git/", "/"))
 }
 
 func shareKey(a, b []Key) bool {
@@ -99,9 +99,10 @@ func (list repositories) add(clone repository) (_ repositories, index int) {
 		list[index] = list[index].with(clone)
 		return list, index
 	}
-	index = slices.IndexFunc(list, clone.mayBe)
+	hasItsName := func(r repository) bool { return clone.mayBe(r) && shareKey(clone.names, r.names) }
+	index = max(list.only(hasItsName), list.only(clone.mayBe))
 	switch {
-	case index >= 0 && !slices.ContainsFunc(list[index+1:], clone.mayBe):
+	case index >= 0:
 		return list, index
 	case clone.places != nil:
 		return append(slices.Clip(list), clone), len(list)
@@ -109,6 +110,15 @@ func (list repositories) add(clone repository) (_ repositories, index int) {
 		return nil, 0
 	}
 	return list, -1
+}
+
+// only returns the index of the one repository that matches, or -1 if none or several do.
+func (list repositories) only(matches func(repository) bool) int {
+	index := slices.IndexFunc(list, matches)
+	if index >= 0 && slices.ContainsFunc(list[index+1:], matches) {
+		return -1
+	}
+	return index
 }
 
 func (list repositories) format() string {

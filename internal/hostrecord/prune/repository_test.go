@@ -45,7 +45,7 @@ func TestUnrelatedRepositoriesKeepTheirFiles(t *testing.T) {
 	for name, script := range map[string]string{
 		"without origins": "create one; create two",
 		"with one name":   "create one; create two; origin one web/infra; origin two db/infra",
-		"shallow":         "create a; create b; shallow a one; shallow b two; origin one web/infra; origin two db/infra",
+		"shallow":         "create a; create b; shallow a one; shallow b two; origin one web/infra/deploy; origin two db/infra/deploy",
 		"before a commit": "git init -q one; git init -q two; origin one ops/shop; origin two ops/blog",
 		"one is shallow":  "create one; create b; shallow b two; origin one ops/shop; origin two ops/blog",
 	} {
@@ -126,6 +126,17 @@ func TestForkOfTheSecondRepository(t *testing.T) {
 	l.apply()
 	l.in("fork", "bob")
 	l.expect("pruned", l.pruned(), "carol")
+}
+
+func TestShallowMirrorKeepsItsOwner(t *testing.T) {
+	l := newLab(t)
+	l.checkOut("create one; origin one ops/shop; shallow one job; remote job origin mirror.example:ops/shop; create two")
+	l.in("one", "alice", "bob")
+	l.apply()
+	l.in("two", "carol")
+	l.apply()
+	l.in("job", "alice")
+	l.expect("pruned", l.pruned(), "bob")
 }
 
 func TestRunThatMayBeOfEitherRepositoryPrunesNothing(t *testing.T) {

@@ -12,25 +12,22 @@ import (
 	"sync"
 
 	"github.com/hrun-dev/hrun/internal/localos/filestamp"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 )
 
 // Watch has the embedded files of some packages. The zero value has none. It is safe for concurrent use.
 type Watch struct {
 	mu       sync.Mutex
-	seen     map[string]bool // the directories of the packages
-	patterns []watched
+	patterns map[string][]pattern         // by the real directory of a package; with those of its imports
+	files    map[pattern]map[string]*file // that each had at first, by path
 }
 
-// watched is a pattern with the files that it had at first, by path.
-type watched struct {
-	pattern
-	files map[string]*version
-}
+// file is an embedded one.
+type file struct {
+	first string // its digest
 
-// version is the first content of a file.
-type version struct {
-	stamp filestamp.Stamp // of when the file last had it
-	sum   string
+	stamp     filestamp.Stamp // of when it was last read
+	isChanged bool            // as of then
 }
 
 // Add reads the files that the packages in some directories embed, and those of the packages that they import from
@@ -38,18 +35,32 @@ type version struct {
 func (w *Watch) Add(dirs []string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.seen == nil {
-		w.seen = map[string]bool{}
+	if w.patterns == nil {
+		w.patterns = map[string][]pattern{}
+		w.files = map[pattern]map[string]*file{}
 	}
 	for _, dir := range dirs {
-		for _, p := range patternsOf(dir, w.seen) {
-			files := map[string]*version{}
-			for _, name := range p.match() {
-				files[name] = &version{filestamp.Take(name), sumOf(name)}
+		dir = paths.Real(dir)
+		_, isAdded := w.patterns[dir]
+		if isAdded {
+			continue
+		}
+		w.patterns[dir] = patternsOf(dir, map[string]bool{})
+		for _, p := range w.patterns[dir] {
+			if w.files[p] == nil {
+				w.files[p] = read(p)
 			}
-			w.patterns = append(w.patterns, watched{p, files})
 		}
 	}
+}
+
+func read(p pattern) map[string]*file {
+	files := map[string]*file{}
+	for _, name := range p.match() {
+		stamp := filestamp.Take(name)
+		files[name] = &file{first: sumOf(name), stamp: stamp}
+	}
+	return files
 }
 
 // Change is how the files of one directive differ from those in the program.
@@ -64,53 +75,57 @@ func (c Change) String() string {
 	if len(c.Paths) > 1 {
 		files += fmt.Sprintf(" and %d more", len(c.Paths)-1)
 	}
-	return fmt.Sprintf("%s: the run has changed %s, but later steps get the content that go:embed has compiled in; "+
+	return fmt.Sprintf("%s: the run has changed %s, but later steps may get the content that go:embed has compiled in; "+
 		"unless that is intended, read it from the disk", c.Line, files)
 }
 
-// Changes compares the files with what [Watch.Add] has read. It ignores a pattern that has lost all its files, as
-// after a cleanup.
-func (w *Watch) Changes() (all []Change) {
+// Changes compares the files of some packages with what [Watch.Add] has read. It ignores a pattern that has lost all
+// its files, as after a cleanup.
+func (w *Watch) Changes(dirs []string) (all []Change) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for _, p := range w.patterns {
-		paths := p.changed()
-		if len(paths) > 0 {
-			all = append(all, Change{p.line, paths})
+	seen := map[pattern]bool{}
+	for _, dir := range dirs {
+		for _, p := range w.patterns[paths.Real(dir)] {
+			if seen[p] {
+				continue
+			}
+			seen[p] = true
+			names := changed(w.files[p], p.match())
+			if len(names) > 0 {
+				all = append(all, Change{p.line, names})
+			}
 		}
 	}
 	return all
 }
 
-func (w watched) changed() (paths []string) {
-	present := w.match()
+func changed(first map[string]*file, present []string) (names []string) {
 	if len(present) == 0 {
 		return nil
 	}
-	gone := maps.Clone(w.files)
+	gone := maps.Clone(first)
 	for _, name := range present {
 		delete(gone, name)
-		first := w.files[name]
-		if first == nil || !first.isAt(name) {
-			paths = append(paths, name)
+		f := first[name]
+		if f == nil || f.differs(name) {
+			names = append(names, name)
 		}
 	}
-	paths = slices.AppendSeq(paths, maps.Keys(gone))
-	slices.Sort(paths)
-	return paths
+	names = slices.AppendSeq(names, maps.Keys(gone))
+	slices.Sort(names)
+	return names
 }
 
-// isAt reports whether a file has this content. It only reads one that was written since the last such answer.
-func (v *version) isAt(name string) bool {
-	if v.stamp.Renew() {
-		return true
+// differs reports whether a file has other content than at first. It only reads one that has been written since its
+// last call.
+func (f *file) differs(name string) bool {
+	isCurrent := f.stamp.Renew()
+	if !isCurrent {
+		f.stamp = filestamp.Take(name)
+		f.isChanged = sumOf(name) != f.first
 	}
-	stamp := filestamp.Take(name)
-	if sumOf(name) != v.sum {
-		return false
-	}
-	v.stamp = stamp
-	return true
+	return f.isChanged
 }
 
 // sumOf returns the digest of a file, or "" if that cannot be read.

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program/embedded"
 )
 
@@ -47,15 +48,15 @@ func TestChanges(t *testing.T) {
 		"mkdir site/.git; echo new >site/.git/FETCH_HEAD": "",
 	} {
 		t.Run(script, func(t *testing.T) {
-			top := t.TempDir()
+			top := paths.Real(t.TempDir())
 			run(t, top, module)
 			var w embedded.Watch
-			w.Add([]string{top + "/deploy", top + "/missing"})
+			w.Add([]string{top + "/deploy", top + "/tool", top + "/missing"})
 			run(t, top+"/deploy", script)
 			w.Add([]string{top + "/deploy"})
 			for range 2 {
 				var words []string
-				for _, c := range w.Changes() {
+				for _, c := range w.Changes([]string{top + "/deploy", top + "/deploy"}) {
 					words = append(append(words, c.Line), c.Paths...)
 				}
 				got := strings.ReplaceAll(strings.Join(words, " "), top+"/", "")

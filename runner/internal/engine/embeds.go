@@ -4,9 +4,11 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/embedded"
 	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/runner/internal/converge"
 	"github.com/hrun-dev/hrun/tasks"
 )
 
@@ -25,14 +27,18 @@ func (c *comparison) findOldEmbeds() {
 	if len(e.changes) > 0 {
 		e.noteUse(c.stepsReached())
 	}
-	writes := c.inputWrites()
+	writes := c.writes()
 	if len(writes) == 0 {
 		return
 	}
-	e.changes = e.watch.Changes()
-	if len(e.changes) > 0 {
-		e.noteUse(c.following(writes, c.stepsReached()))
+	e.changes = e.watch.Changes(program.OutlineOf(c.last.Context()).SourceDirs())
+	if len(e.changes) == 0 {
+		return
 	}
+	makesFiles := func(s stepid.Step) bool {
+		return slices.ContainsFunc(c.inputWrites(), func(l converge.LocalChange) bool { return l.Task == s.Title })
+	}
+	e.noteUse(slices.DeleteFunc(c.after(writes, c.stepsReached()), makesFiles))
 }
 
 // noteUse takes steps that have run after the changes.

@@ -146,7 +146,7 @@ func (r *run) warnOfOtherOwners(found []converge.Leftovers) {
 		host := of.Account.Name
 		isAccepted := r.engine.Accepted != nil && r.engine.Accepted(host, warning.LeftoverKept)
 		if len(files) > 0 && !isAccepted {
-			r.events.WarnOf(host, warning.LeftoverKept.Labelf("%s: apply the other playbook or recipe that claims these leftovers; "+
+			r.events.WarnOf(host, warning.LeftoverKept.Labelf("%s: apply the other project, playbook, inventory or host name that claims these leftovers; "+
 				"if it is gone, as after a rename, apply this one, and then remove the old claims from the host: %s",
 				host, printable.Text(strings.Join(slices.Compact(files), " or "))))
 		}
