@@ -38,7 +38,8 @@ func (p *Play) sourceDirs() (dirs []string) {
 			dirs = append(dirs, text.pkg.dir)
 		}
 	}
-	return dirs
+	slices.Sort(dirs)
+	return slices.Compact(dirs)
 }
 
 // read ignores errors, since a program may run without its source.

@@ -83,12 +83,8 @@ type builtRole struct {
 	writers []writer
 	builds  buildSteps
 
-	refreshed struct{ changes, writers int } // how many [builtRole.refreshNamedFiles] has seen
-
-	embedded struct { // see [builtRole.warnOfEmbeddedFiles]
-		seen      int64
-		hasWarned bool
-	}
+	refreshed  struct{ changes, writers int } // how many [builtRole.refreshNamedFiles] has seen
+	embeddedAt int64                          // the count of changes that [builtRole.warnOfEmbeddedFiles] has seen
 
 	conceal func(string)
 	missed  stepList // see gorole_missed.go

@@ -65,16 +65,15 @@ func (w *walker) watchEmbeddedFiles() {
 	}
 }
 
-// warnOfEmbeddedFiles looks at them once after each change, and until it has warned.
+// warnOfEmbeddedFiles looks at them once after each change.
 func (r *builtRole) warnOfEmbeddedFiles(w *walker, next *goStep) {
 	count := w.countLocalChanges() + int64(r.changes)
-	if r.embedded.hasWarned || r.embedded.seen == count || next.section == inRescue || localuse.TestsOrigin(next.Task) {
+	if r.embeddedAt == count || next.section == inRescue || localuse.TestsOrigin(next.Task) {
 		return
 	}
-	r.embedded.seen = count
-	for _, change := range w.run.embedded.Changes(r.own.work.SourceDirs()) {
+	r.embeddedAt = count
+	for _, change := range w.run.embedded.TakeChanges(r.own.work.SourceDirs()) {
 		w.notice(warning.LocalFile.Label(change.String()))
-		r.embedded.hasWarned = true
 	}
 }
 

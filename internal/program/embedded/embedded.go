@@ -20,14 +20,13 @@ type Watch struct {
 	mu       sync.Mutex
 	patterns map[string][]pattern         // by the real directory of a package; with those of its imports
 	files    map[pattern]map[string]*file // that each had at first, by path
+	taken    map[pattern]bool             // see [Watch.TakeChanges]
 }
 
-// file is an embedded one.
+// file is the first content of an embedded one.
 type file struct {
-	first string // its digest
-
-	stamp     filestamp.Stamp // of when it was last read
-	isChanged bool            // as of then
+	sum   string
+	stamp filestamp.Stamp // of when it last had that
 }
 
 // Add reads the files that the packages in some directories embed, and those of the packages that they import from
@@ -38,6 +37,7 @@ func (w *Watch) Add(dirs []string) {
 	if w.patterns == nil {
 		w.patterns = map[string][]pattern{}
 		w.files = map[pattern]map[string]*file{}
+		w.taken = map[pattern]bool{}
 	}
 	for _, dir := range dirs {
 		dir = paths.Real(dir)
@@ -58,7 +58,7 @@ func read(p pattern) map[string]*file {
 	files := map[string]*file{}
 	for _, name := range p.match() {
 		stamp := filestamp.Take(name)
-		files[name] = &file{first: sumOf(name), stamp: stamp}
+		files[name] = &file{sumOf(name), stamp}
 	}
 	return files
 }
@@ -79,21 +79,20 @@ func (c Change) String() string {
 		"unless that is intended, read it from the disk", c.Line, files)
 }
 
-// Changes compares the files of some packages with what [Watch.Add] has read. It ignores a pattern that has lost all
-// its files, as after a cleanup.
-func (w *Watch) Changes(dirs []string) (all []Change) {
+// TakeChanges compares the files of some packages with what [Watch.Add] has read. It returns each pattern only once,
+// and ignores one that has lost all its files, as after a cleanup.
+func (w *Watch) TakeChanges(dirs []string) (all []Change) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	seen := map[pattern]bool{}
 	for _, dir := range dirs {
 		for _, p := range w.patterns[paths.Real(dir)] {
-			if seen[p] {
+			if w.taken[p] {
 				continue
 			}
-			seen[p] = true
 			names := changed(w.files[p], p.match())
 			if len(names) > 0 {
 				all = append(all, Change{p.line, names})
+				w.taken[p] = true
 			}
 		}
 	}
@@ -117,15 +116,18 @@ func changed(first map[string]*file, present []string) (names []string) {
 	return names
 }
 
-// differs reports whether a file has other content than at first. It only reads one that has been written since its
-// last call.
+// differs reports whether a file has other content than at first. It only reads one that has been written again.
 func (f *file) differs(name string) bool {
 	isCurrent := f.stamp.Renew()
-	if !isCurrent {
-		f.stamp = filestamp.Take(name)
-		f.isChanged = sumOf(name) != f.first
+	if isCurrent {
+		return false
 	}
-	return f.isChanged
+	stamp := filestamp.Take(name)
+	if sumOf(name) != f.sum {
+		return true
+	}
+	f.stamp = stamp
+	return false
 }
 
 // sumOf returns the digest of a file, or "" if that cannot be read.

@@ -54,9 +54,9 @@ func TestChanges(t *testing.T) {
 			w.Add([]string{top + "/deploy", top + "/tool", top + "/missing"})
 			run(t, top+"/deploy", script)
 			w.Add([]string{top + "/deploy"})
-			for range 2 {
+			for _, want := range []string{want, ""} {
 				var words []string
-				for _, c := range w.Changes([]string{top + "/deploy", top + "/deploy"}) {
+				for _, c := range w.TakeChanges([]string{top + "/deploy"}) {
 					words = append(append(words, c.Line), c.Paths...)
 				}
 				got := strings.ReplaceAll(strings.Join(words, " "), top+"/", "")

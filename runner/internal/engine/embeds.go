@@ -16,27 +16,28 @@ import (
 //
 // Invariant: the run warns if it changes one, and then runs a step that may have its content.
 type embeds struct {
-	watch   embedded.Watch
-	changes []embedded.Change // as of the last stage that has written a local file
-	used    []embedded.Change // those that such a step has followed
+	watch  embedded.Watch
+	unused []embedded.Change // that no such step has followed yet
+	used   []embedded.Change
 }
 
 // findOldEmbeds follows a stage.
 func (c *comparison) findOldEmbeds() {
 	e := &c.embeds
-	if len(e.changes) > 0 {
+	if len(e.unused) > 0 {
 		e.noteUse(c.stepsReached())
 	}
 	writes := c.writes()
 	if len(writes) == 0 {
 		return
 	}
-	e.changes = e.watch.Changes(program.OutlineOf(c.last.Context()).SourceDirs())
-	if len(e.changes) == 0 {
+	e.unused = append(e.unused, e.watch.TakeChanges(program.OutlineOf(c.last.Context()).SourceDirs())...)
+	if len(e.unused) == 0 {
 		return
 	}
+	inputWrites := c.inputWrites()
 	makesFiles := func(s stepid.Step) bool {
-		return slices.ContainsFunc(c.inputWrites(), func(l converge.LocalChange) bool { return l.Task == s.Title })
+		return slices.ContainsFunc(inputWrites, func(l converge.LocalChange) bool { return l.Task == s.Title })
 	}
 	e.noteUse(slices.DeleteFunc(c.after(writes, c.stepsReached()), makesFiles))
 }
@@ -48,14 +49,9 @@ func (e *embeds) noteUse(steps []stepid.Step) {
 		kept, _ := localuse.Kept(task, s.Texts)
 		return len(kept) > 0
 	}
-	if !slices.ContainsFunc(steps, mayHaveContent) {
-		return
-	}
-	for _, change := range e.changes {
-		isNoted := slices.ContainsFunc(e.used, func(u embedded.Change) bool { return u.Line == change.Line })
-		if !isNoted {
-			e.used = append(e.used, change)
-		}
+	if slices.ContainsFunc(steps, mayHaveContent) {
+		e.used = append(e.used, e.unused...)
+		e.unused = nil
 	}
 }
 
