@@ -92,6 +92,30 @@ func TestDroppedClaimLeavesWhatAnotherOwnerNeeds(t *testing.T) {
 	l.expect("picked", l.picked("."), "")
 }
 
+func TestDroppedClaimLeavesTheDirectoryAboveIt(t *testing.T) {
+	l := newLab(t)
+	for _, name := range []string{"site.yml", "other.yml"} {
+		l.playbook = name
+		l.tasks(`{file: {path: "{{ r }}/app/cache", state: directory}}`)
+		l.apply()
+	}
+	l.must(os.Remove(l.root + "/app/cache"))
+	l.tasks(`{FILE(own)}`)
+	l.expect("picked", l.picked("."), "")
+}
+
+func TestClaimInDoubtIsNotDropped(t *testing.T) {
+	l := newLab(t)
+	l.extra = []string{"release=f"}
+	for _, name := range []string{"site.yml", "other.yml"} {
+		l.playbook = name
+		l.tasks(`{FILE({{ release }})}`)
+		l.apply()
+	}
+	l.extra = []string{"release=g"}
+	l.expect("listed", l.listed(), "")
+}
+
 func TestRecipeFromAnotherOriginNamesItsLeftover(t *testing.T) {
 	from := func(origin string) func(*settings) {
 		return func(s *settings) { s.record.Origin = func(inventory.Host) string { return origin } }
