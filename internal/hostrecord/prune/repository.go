@@ -18,7 +18,7 @@ import (
 // The list is in a file with the owner's name and this suffix. It has a line for each repository, with keys as in claims:
 //
 //	repositories 1
-//	PLACES NAMES FIRSTS
+//	ORIGINS NAMES FIRSTS
 //	end
 const (
 	repositoriesSuffix = ".repositories"
@@ -27,19 +27,19 @@ const (
 
 // repository has the keys by which a git repository is recognized, from one or more of its clones.
 type repository struct {
-	places []Key // the addresses of their origins, or the directory of one that has none
-	names  []Key // see [nameIn]; of their origins and upstreams
-	firsts []Key // their first commits
+	origins []Key // their addresses, or the directory of a clone without one
+	names   []Key // see [nameIn]; of their origins and upstreams
+	firsts  []Key // their first commits
 }
 
 // repositoryOf returns the zero value if git tells neither an origin nor a first commit.
 func repositoryOf(c gitrepo.Checkout) (r repository) {
 	if c.First != "" && !c.IsShallow {
 		r.firsts = []Key{KeyOf(c.First)}
-		r.places = []Key{KeyOf(c.Top)}
+		r.origins = []Key{KeyOf(c.Top)}
 	}
 	if c.Origin != "" {
-		r.places = []Key{KeyOf(c.Origin)}
+		r.origins = []Key{KeyOf(c.Origin)}
 		r.names = []Key{nameIn(c.Origin)}
 	}
 	if c.Origin != "" && c.Upstream != "" {
@@ -62,7 +62,7 @@ func shareKey(a, b []Key) bool {
 
 // is reports whether two repositories are known to be the same.
 func (r repository) is(other repository) bool {
-	return shareKey(r.places, other.places) || shareKey(r.firsts, other.firsts)
+	return shareKey(r.origins, other.origins) || shareKey(r.firsts, other.firsts)
 }
 
 // mayBe reports whether nothing rules that out. A shallow clone lacks its first commit, and may be from a mirror,
@@ -84,7 +84,7 @@ func (r repository) with(clone repository) repository {
 		}
 		return keys
 	}
-	return repository{add(r.places, clone.places), add(r.names, clone.names), add(r.firsts, clone.firsts)}
+	return repository{add(r.origins, clone.origins), add(r.names, clone.names), add(r.firsts, clone.firsts)}
 }
 
 // repositories is the list of one owner on a site.
@@ -104,7 +104,7 @@ func (list repositories) add(clone repository) (_ repositories, index int) {
 	switch {
 	case index >= 0:
 		return list, index
-	case clone.places != nil:
+	case clone.origins != nil:
 		return append(slices.Clip(list), clone), len(list)
 	case len(list) == 0:
 		return nil, 0
@@ -124,7 +124,7 @@ func (list repositories) only(matches func(repository) bool) int {
 func (list repositories) format() string {
 	text := repositoriesHeader
 	for _, r := range list {
-		text += fmt.Sprintln(joinKeys(r.places), joinKeys(r.names), joinKeys(r.firsts))
+		text += fmt.Sprintln(joinKeys(r.origins), joinKeys(r.names), joinKeys(r.firsts))
 	}
 	return text + trailer
 }
