@@ -4,8 +4,8 @@ package gitrepo
 import (
 	"context"
 	"net/url"
-	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"time"
 
@@ -48,7 +48,7 @@ func Of(ctx context.Context, dir string) Checkout {
 // Remote returns the address of a remote of the repository at top, or "" if there is no such remote. It leaves out the
 // protocol, the port, the login and the suffix, which differ between clones.
 func Remote(ctx context.Context, top, name string) (string, error) {
-	gitDir := "--git-dir=" + filepath.Join(top, ".git") // unlike -C, it overrides the GIT_DIR of a hook
+	gitDir := "--git-dir=" + filepath.Join(top, ".git") // unlike -C, it works in another user's repository
 	address, err := git(ctx, gitDir, "config", "--local", "--default=", "--get", "remote."+name+".url")
 	address = strings.TrimSpace(address)
 	if address == "" {
@@ -58,6 +58,7 @@ func Remote(ctx context.Context, top, name string) (string, error) {
 }
 
 func canonical(top, address string) string {
+	address = withoutLogin(address)
 	server, name, hasColon := strings.Cut(address, ":")
 	switch {
 	case filepath.IsAbs(address):
@@ -74,11 +75,16 @@ func canonical(top, address string) string {
 	return strings.ToLower(u.Hostname()) + u.Path
 }
 
+// withoutLogin also covers a URL behind the name of a remote helper, as in hg::https://ann:secret@example.com/shop.
+func withoutLogin(address string) string {
+	return regexp.MustCompile(`://[^/]*@`).ReplaceAllString(address, "://")
+}
+
 // git returns the output without its last newline, or "" and an error.
 func git(ctx context.Context, args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	out, err := exec.CommandContext(ctx, "git", args...).Output()
+	out, err := Command(ctx, args...).Output()
 	if err != nil {
 		return "", err
 	}

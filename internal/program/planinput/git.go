@@ -3,11 +3,12 @@ package planinput
 import (
 	"context"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/hrun-dev/hrun/internal/localos/gitrepo"
 )
 
 const gitTimeout = time.Minute
@@ -49,7 +50,7 @@ func listedByGit(dir string, options ...string) (paths []string) {
 	ctx, cancel := context.WithTimeout(context.Background(), gitTimeout)
 	defer cancel()
 	args := append([]string{"-C", dir, "-c", "core.fsmonitor=", "ls-files", "-z"}, options...)
-	out, err := exec.CommandContext(ctx, "git", args...).Output()
+	out, err := gitrepo.Command(ctx, args...).Output()
 	if err != nil {
 		return nil
 	}
