@@ -91,15 +91,25 @@ var (
 	errNewer   = errors.New("a later release has written it")
 )
 
-// parseClaims fails unless it can read every line, since a missing claim would not protect its path.
-func parseClaims(text string) ([]claim, error) {
+// bodyOf returns the lines between a header, which has a kind and its version, and the trailer.
+func bodyOf(text, header string) (string, error) {
+	kind, _, _ := strings.Cut(header, " ")
 	body, isKnown := strings.CutPrefix(text, header)
 	body, isWhole := strings.CutSuffix(strings.TrimRight(body, "\n")+"\n", trailer)
 	switch {
-	case !isKnown && isWhole && strings.HasPrefix(text, "claims "):
-		return nil, errNewer
+	case !isKnown && isWhole && strings.HasPrefix(text, kind+" "):
+		return "", errNewer
 	case !isKnown || !isWhole:
-		return nil, errDamaged
+		return "", errDamaged
+	}
+	return body, nil
+}
+
+// parseClaims fails unless it can read every line, since a missing claim would not protect its path.
+func parseClaims(text string) ([]claim, error) {
+	body, err := bodyOf(text, header)
+	if err != nil {
+		return nil, err
 	}
 	var claims []claim
 	for line := range strings.Lines(body) {

@@ -114,6 +114,11 @@ func TestClaimInDoubtIsNotDropped(t *testing.T) {
 	}
 	l.extra = []string{"release=g"}
 	l.expect("listed", l.listed(), "")
+
+	warnings := strings.Join(l.check(prunes).Warnings, "\n")
+	if !strings.Contains(warnings, "/f any more") || strings.Contains(warnings, "/claims/") {
+		t.Errorf("a prune should name the file, but not the claims of the other playbook: %s", warnings)
+	}
 }
 
 func TestRecipeFromAnotherOriginNamesItsLeftover(t *testing.T) {

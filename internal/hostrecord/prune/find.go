@@ -22,7 +22,7 @@ type Leftover struct {
 	Pickable bool     // it is Kept, but hrun has created it, so a pick is worth suggesting
 	Picks    []string // those of the [Selection] that cover it
 
-	ClaimedIn []string // the paths of the files in which other owners claim it
+	ClaimedIn []string // the paths of the files in which other owners claim it, if the run's own have dropped it
 
 	Selected bool    // the run is to remove it
 	Removal  Removal // if it is Selected
@@ -61,7 +61,16 @@ type lapse struct {
 	hasTask bool // a task that has made it is still there
 	isKept  bool // an owner in the run keeps its claim, even if other owners have one
 
-	claimedIn []string // see [Leftover.ClaimedIn]
+	claimedIn []string // the paths of other owners' files
+}
+
+// filesToRelease returns [Leftover.ClaimedIn]. While an owner in the run keeps its claim, the other owners keep theirs
+// even if they are applied, so their files say nothing of whether they are gone.
+func (l lapse) filesToRelease() []string {
+	if l.isKept {
+		return nil
+	}
+	return l.claimedIn
 }
 
 // isQuiet reports whether only a run that prunes names the resource.
@@ -128,11 +137,15 @@ func (s *search) readClaims(b *Book) error {
 	files := b.files(s.Site)
 	dropped := b.droppedClaims(s.Site, files)
 	for _, d := range b.byMachine[s.Name] {
+		_, err := d.repositoriesOn(s.Site)
+		if err != nil {
+			return err
+		}
 		files = append(files, file{claims: dropped[d.fileOn(s.Site)], owner: d, isHere: true, isDropped: true})
 	}
 	for _, f := range files {
 		if f.err != nil {
-			return fmt.Errorf("%s: %w", s.pathOf(f), f.err)
+			return fmt.Errorf("%s: %w", s.pathOf(f.name), f.err)
 		}
 		for _, c := range f.claims {
 			s.claimed[c.Resource] = true
@@ -159,12 +172,13 @@ func (s *search) readClaims(b *Book) error {
 	return nil
 }
 
-func (s Site) pathOf(f file) string { return path.Join(s.Record.Dir, "claims", f.name) }
+// pathOf takes the name of a file in the directory of claims.
+func (s Site) pathOf(name string) string { return path.Join(s.Record.Dir, "claims", name) }
 
 // lapseOf returns a lapse without makers for a claim that is not worth naming here.
 func (s *search) lapseOf(f file, c claim) lapse {
 	if f.owner == nil {
-		return lapse{doubt: doubt{reason: claimedByOthers, routine: true}, claimedIn: []string{s.pathOf(f)}}
+		return lapse{doubt: doubt{reason: claimedByOthers, routine: true}, claimedIn: []string{s.pathOf(f.name)}}
 	}
 	l := lapse{doubt: f.owner.doubtOf(c), changed: c.changed, hasTask: f.owner.hasTask(c)}
 	if f.isFormer && !l.routine {

@@ -27,7 +27,7 @@ const (
 
 // repository has the keys by which a git repository is recognized, from one or more of its clones.
 type repository struct {
-	origins []Key // their addresses, or the directory of a clone without one
+	origins []Key // their addresses
 	names   []Key // see [nameIn]; of their origins and upstreams
 	firsts  []Key // their first commits
 }
@@ -36,7 +36,6 @@ type repository struct {
 func repositoryOf(c gitrepo.Checkout) (r repository) {
 	if c.First != "" && !c.IsShallow {
 		r.firsts = []Key{KeyOf(c.First)}
-		r.origins = []Key{KeyOf(c.Top)}
 	}
 	if c.Origin != "" {
 		r.origins = []Key{KeyOf(c.Origin)}
@@ -51,7 +50,8 @@ func repositoryOf(c gitrepo.Checkout) (r repository) {
 // nameIn returns the key of an address without its server, such as "ops/shop", which mirrors usually keep. It leaves
 // out what Bitbucket and Azure DevOps add to only one of a repository's addresses.
 func nameIn(address string) Key {
-	_, name, _ := strings.Cut(strings.ToLower(address), "/")
+	name := strings.ToLower(address)
+	name = name[strings.Index(name, "/")+1:] // all of it if it has no server, as with CodeCommit
 	name = strings.TrimPrefix(strings.TrimPrefix(name, "scm/"), "v3/")
 	return KeyOf(strings.ReplaceAll(name, "/_git/", "/"))
 }
@@ -104,7 +104,7 @@ func (list repositories) add(clone repository) (_ repositories, index int) {
 	switch {
 	case index >= 0:
 		return list, index
-	case clone.origins != nil:
+	case clone.origins != nil || clone.firsts != nil:
 		return append(slices.Clip(list), clone), len(list)
 	case len(list) == 0:
 		return nil, 0
@@ -129,41 +129,57 @@ func (list repositories) format() string {
 	return text + trailer
 }
 
-// parseRepositories takes an empty text for an empty list.
-func parseRepositories(text string) (list repositories, ok bool) {
-	if strings.TrimSpace(text) == "" {
-		return nil, true
+// parseRepositories fails unless it can read every line, since the position of a line gives its repository a name.
+func parseRepositories(text string) (list repositories, _ error) {
+	body, err := bodyOf(text, repositoriesHeader)
+	if err != nil {
+		return nil, err
 	}
-	body, isKnown := strings.CutPrefix(text, repositoriesHeader)
-	body, isWhole := strings.CutSuffix(strings.TrimRight(body, "\n")+"\n", trailer)
 	for line := range strings.Lines(body) {
 		var keys [3][]Key
 		fields := strings.Fields(line)
 		if len(fields) != len(keys) {
-			return nil, false
+			return nil, errDamaged
 		}
 		for i, field := range fields {
-			keys[i], ok = parseKeys(field)
+			parsed, ok := parseKeys(field)
 			if !ok {
-				return nil, false
+				return nil, errDamaged
 			}
+			keys[i] = parsed
 		}
 		list = append(list, repository{keys[0], keys[1], keys[2]})
 	}
-	return list, isKnown && isWhole
+	return list, nil
+}
+
+// repositoriesOn returns the owner's list on a site, which is empty if there is no such file.
+func (d *Description) repositoriesOn(s Site) (repositories, error) {
+	name := d.owner + repositoriesSuffix
+	text, exists := s.Record.Claims[name]
+	if !exists {
+		return nil, nil
+	}
+	list, err := parseRepositories(text)
+	switch err {
+	case errDamaged:
+		return nil, fmt.Errorf("%s: %w; remove it, and apply all projects of this name before you prune", s.pathOf(name), err)
+	case errNewer:
+		return nil, fmt.Errorf("%s: %w", s.pathOf(name), err)
+	}
+	return list, nil
 }
 
 // ownerOn returns the name that an owner has on a site, and the script that stores what the site's list lacks. If
 // its repository cannot be told, it gets a name that none of those has.
 func (d *Description) ownerOn(s Site) (owner string, store sh.Script) {
-	name := d.owner + repositoriesSuffix
-	stored, ok := parseRepositories(s.Record.Claims[name])
-	if !ok {
+	stored, err := d.repositoriesOn(s)
+	if err != nil {
 		return digest(d.owner, "damaged"), ""
 	}
 	list, index := stored.add(d.repository)
 	if list.format() != stored.format() {
-		store = writeClaims(name, list.format())
+		store = writeClaims(d.owner+repositoriesSuffix, list.format())
 	}
 	if index == 0 {
 		return d.owner, store

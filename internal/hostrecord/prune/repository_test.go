@@ -47,6 +47,7 @@ func TestUnrelatedRepositoriesKeepTheirFiles(t *testing.T) {
 		"with one name":   "create one; create two; origin one web/infra; origin two db/infra",
 		"shallow":         "create a; create b; shallow a one; shallow b two; origin one web/infra/deploy; origin two db/infra/deploy",
 		"before a commit": "git init -q one; git init -q two; origin one ops/shop; origin two ops/blog",
+		"without servers": "create a; create b; shallow a one; shallow b two; remote one origin codecommit://shop; remote two origin codecommit://blog",
 		"one is shallow":  "create one; create b; shallow b two; origin one ops/shop; origin two ops/blog",
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -148,10 +149,54 @@ func TestRunThatMayBeOfEitherRepositoryPrunesNothing(t *testing.T) {
 	l.apply()
 	l.in("exported", "carol")
 	l.expect("pruned without git", l.pruned(), "")
+}
 
-	l.run(hostrecord.Enter + `for f in claims/*.repositories; do echo damaged >"$f"; done`)
-	l.in("two", "bob")
-	l.expect("pruned with a damaged list", l.pruned(), "")
+func TestRepositoriesThatUseOneDirectoryInTurn(t *testing.T) {
+	l := newLab(t)
+	l.checkOut("create job")
+	l.in("job", "alice")
+	l.apply()
+	l.checkOut("mv job one; create two; mv two job")
+	l.in("job", "bob")
+	l.expect("pruned by the second", l.pruned(), "")
+	l.in("one", "alice")
+	l.expect("pruned by the first", l.pruned(), "")
+}
+
+func TestUnreadableListStopsAPrune(t *testing.T) {
+	for text, want := range map[string]string{
+		"":                        "it is damaged; remove it",
+		"repositories 1\n- - 1\n": "it is damaged; remove it",
+		"repositories 1\n-\nend":  "it is damaged; remove it",
+		"repositories 2\nend\n":   "a later release has written it",
+	} {
+		t.Run(text, func(t *testing.T) {
+			l := newLab(t)
+			l.checkOut("create one; create two")
+			l.in("one", "alice")
+			l.apply()
+			l.in("two", "bob")
+			l.apply()
+			lists, err := filepath.Glob(l.state + "/record-1/claims/*.repositories")
+			l.must(err)
+			l.write(lists[0], text)
+			for _, project := range [][]string{{"one", "alice"}, {"two", "bob"}} {
+				l.in(project[0], project[1])
+				warnings := strings.Join(l.check().Warnings, "\n")
+				if !strings.Contains(warnings, lists[0]+": "+want) {
+					t.Errorf("the warnings of %s lack %q: %s", project[0], want, warnings)
+				}
+				l.expect("pruned by "+project[0], l.pruned(), "")
+			}
+
+			l.must(os.Remove(lists[0]))
+			l.apply()
+			l.in("one", "alice")
+			l.apply()
+			l.in("two", "bob")
+			l.expect("pruned with a new list", l.pruned(), "")
+		})
+	}
 }
 
 func TestRepositoryIsListedOnceItCanBeTold(t *testing.T) {
