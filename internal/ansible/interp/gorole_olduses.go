@@ -68,7 +68,11 @@ func (w *walker) watchEmbeddedFiles() {
 // warnOfEmbeddedFiles looks at them once after each change.
 func (r *builtRole) warnOfEmbeddedFiles(w *walker, next *goStep) {
 	count := w.countLocalChanges() + int64(r.changes)
-	if r.embeddedAt == count || next.section == inRescue || localuse.TestsOrigin(next.Task) {
+	if r.embeddedAt == count || next.section == inRescue {
+		return
+	}
+	kept, _ := localuse.Kept(next.Task, stepid.Of(next.Task).Texts)
+	if next.Kind == program.Task && len(kept) == 0 {
 		return
 	}
 	r.embeddedAt = count

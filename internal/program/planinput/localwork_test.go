@@ -157,6 +157,18 @@ func TestTrackedFileOfAToolCounts(t *testing.T) {
 	}
 }
 
+func TestTrackedFileCountsInTheHookOfAnotherRepository(t *testing.T) {
+	other := newCheckout(t, true)
+	c := newCheckout(t, true, "mkdir node_modules; echo old >node_modules/x")
+	t.Setenv("GIT_DIR", filepath.Join(other.dir, ".git"))
+	c.plan(c.extent)
+	c.run("echo new >node_modules/x")
+	got := c.outcome(LocalWork{Reads: []string{c.dir}})
+	if got != "refused" {
+		t.Error(got)
+	}
+}
+
 func TestLogThatAJobHasOpenIsNotRefused(t *testing.T) {
 	for _, job := range []string{"plan", "apply"} {
 		c := newCheckout(t, true)
