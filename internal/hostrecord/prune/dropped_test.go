@@ -22,9 +22,9 @@ func renames() map[string]func(l *lab) {
 }
 
 // removeOtherOwner removes the file of claims that a check names.
-func (l *lab) removeOtherOwner() {
+func (l *lab) removeOtherOwner(change ...func(*settings)) {
 	l.Helper()
-	warnings := strings.Join(l.check().Warnings, "\n")
+	warnings := strings.Join(l.check(change...).Warnings, "\n")
 	l.must(os.Remove(regexp.MustCompile(`/\S+/claims/\w+`).FindString(warnings)))
 }
 
@@ -119,6 +119,10 @@ func TestClaimInDoubtIsNotDropped(t *testing.T) {
 	if !strings.Contains(warnings, "/f any more") || strings.Contains(warnings, "/claims/") {
 		t.Errorf("a prune should name the file, but not the claims of the other playbook: %s", warnings)
 	}
+
+	picksIt := func(s *settings) { s.record.PrunePaths = []string{l.root + "/f"} }
+	l.removeOtherOwner(picksIt)
+	l.expect("picked without the other owner", l.picked("f"), "f")
 }
 
 func TestRecipeFromAnotherOriginNamesItsLeftover(t *testing.T) {

@@ -22,7 +22,7 @@ type Leftover struct {
 	Pickable bool     // it is Kept, but hrun has created it, so a pick is worth suggesting
 	Picks    []string // those of the [Selection] that cover it
 
-	ClaimedIn []string // the paths of the files in which other owners claim it, if the run's own have dropped it
+	ClaimedIn []string // the paths of the files in which other owners claim it, if it is dropped or picked
 
 	Selected bool    // the run is to remove it
 	Removal  Removal // if it is Selected
@@ -64,10 +64,10 @@ type lapse struct {
 	claimedIn []string // the paths of other owners' files
 }
 
-// filesToRelease returns [Leftover.ClaimedIn]. While an owner in the run keeps its claim, the other owners keep theirs
-// even if they are applied, so their files say nothing of whether they are gone.
-func (l lapse) filesToRelease() []string {
-	if l.isKept {
+// filesToRelease returns [Leftover.ClaimedIn]. While an owner in the run keeps its claim, the other owners may keep
+// theirs even if they are applied. So their files are only named to a user who has asked for the path.
+func (l lapse) filesToRelease(how pick) []string {
+	if l.isKept && how == notPicked {
 		return nil
 	}
 	return l.claimedIn

@@ -99,7 +99,7 @@ func (s *search) judge(paths []*candidate, others []other) (all []Leftover) {
 			c.kept = objection{notEmpty, never}
 		}
 		how, picks := s.pickOf(c)
-		l := Leftover{Kind: kindOf(c.now.Type), Name: c.Path, Task: c.Task, Kept: c.kept.reason, Picks: picks, Removal: c.removal, ClaimedIn: c.filesToRelease()}
+		l := Leftover{Kind: kindOf(c.now.Type), Name: c.Path, Task: c.Task, Kept: c.kept.reason, Picks: picks, Removal: c.removal, ClaimedIn: c.filesToRelease(how)}
 		l.Pickable = l.Kept != "" && c.kept.needs != never && c.Created
 		l.Selected = l.Kept == "" && (s.Safe || how != notPicked) && !hasUnselected[c.Path]
 		dir := path.Dir(c.Path)
@@ -116,7 +116,7 @@ func (s *search) judge(paths []*candidate, others []other) (all []Leftover) {
 }
 
 func (o other) leftover() Leftover {
-	l := Leftover{Kind: string(o.Kind), Name: o.Name, Kept: onlyPaths, ClaimedIn: o.filesToRelease()}
+	l := Leftover{Kind: string(o.Kind), Name: o.Name, Kept: onlyPaths, ClaimedIn: o.filesToRelease(notPicked)}
 	if o.reason != "" {
 		l.Kept += ", and " + o.reason
 	}

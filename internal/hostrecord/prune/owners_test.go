@@ -234,6 +234,8 @@ func TestDamagedClaims(t *testing.T) {
 	if got := l.listed(); !strings.Contains(got, "leftovers were not looked for") || strings.Contains(got, "bob") {
 		t.Errorf("listed: %s", got)
 	}
+	l.expect("drift", string(l.check().Drift()), string(report.InSync))
+	l.expect("drift with --prune", string(l.check(prunes).Drift()), string(report.DriftUnknown))
 	l.expect("pruned", l.pruned(), "")
 }
 

@@ -150,6 +150,9 @@ func parseRepositories(text string) (list repositories, _ error) {
 		}
 		list = append(list, repository{keys[0], keys[1], keys[2]})
 	}
+	if list == nil { // an empty list is never stored
+		return nil, errDamaged
+	}
 	return list, nil
 }
 
@@ -162,8 +165,8 @@ func (d *Description) repositoriesOn(s Site) (repositories, error) {
 	}
 	list, err := parseRepositories(text)
 	switch err {
-	case errDamaged:
-		return nil, fmt.Errorf("%s: %w; remove it, and apply all projects of this name before you prune", s.pathOf(name), err)
+	case errDamaged: // with a new list alone, one repository could get the claims of another
+		return nil, fmt.Errorf("%s: %w; remove its whole directory, and apply all playbooks of this host before you prune", s.pathOf(name), err)
 	case errNewer:
 		return nil, fmt.Errorf("%s: %w", s.pathOf(name), err)
 	}

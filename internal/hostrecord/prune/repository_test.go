@@ -165,15 +165,16 @@ func TestRepositoriesThatUseOneDirectoryInTurn(t *testing.T) {
 
 func TestUnreadableListStopsAPrune(t *testing.T) {
 	for text, want := range map[string]string{
-		"":                        "it is damaged; remove it",
-		"repositories 1\n- - 1\n": "it is damaged; remove it",
-		"repositories 1\n-\nend":  "it is damaged; remove it",
+		"":                        "it is damaged; remove its whole directory",
+		"repositories 1\n- - 1\n": "it is damaged; remove its whole directory",
+		"repositories 1\n-\nend":  "it is damaged; remove its whole directory",
+		"repositories 1\nend\n":   "it is damaged; remove its whole directory",
 		"repositories 2\nend\n":   "a later release has written it",
 	} {
 		t.Run(text, func(t *testing.T) {
 			l := newLab(t)
 			l.checkOut("create one; create two")
-			l.in("one", "alice")
+			l.in("one", "alice", "key")
 			l.apply()
 			l.in("two", "bob")
 			l.apply()
@@ -189,9 +190,10 @@ func TestUnreadableListStopsAPrune(t *testing.T) {
 				l.expect("pruned by "+project[0], l.pruned(), "")
 			}
 
-			l.must(os.Remove(lists[0]))
+			l.must(os.RemoveAll(filepath.Dir(lists[0])))
 			l.apply()
-			l.in("one", "alice")
+			l.in("one")
+			l.tasks(`{FILE(alice)}, {FILE(key), when: false}`)
 			l.apply()
 			l.in("two", "bob")
 			l.expect("pruned with a new list", l.pruned(), "")

@@ -132,14 +132,9 @@ func (h *Host) hasNamesakeOf(m program.Marker) bool {
 
 // reportLeftover keeps a check from finding a host in sync while work is pending there.
 func reportLeftover(h *Host, m program.Marker) {
-	e := report.Event{
-		Kind: report.Task, Type: report.TypeHandler, Host: h.Name, Task: m.String(), Result: report.Skipped,
-		Unchecked: true, Found: "not checked: an earlier run has left it pending, and it is not part of this one",
-	}
+	e := report.Event{Type: report.TypeHandler, Task: m.String()}
 	if m.IsUpdate() {
 		e.Type = report.TypeRollingUpdate
 	}
-	h.Outcome.counts.Unchecked++
-	h.Outcome.count(e.Result)
-	h.events.Emit(e)
+	reportUnchecked(h, e, "an earlier run has left it pending, and it is not part of this one")
 }

@@ -82,6 +82,11 @@ func (r *hostRecord) current() *hostrecord.Record {
 	return r.account().record
 }
 
+// isUnreadable reports whether the record of one of the host's accounts could not be read.
+func (r *hostRecord) isUnreadable() bool {
+	return slices.ContainsFunc(r.accounts, func(a *accountRecord) bool { return a.read && a.record == nil })
+}
+
 // forget has the records read again, since another run may get the lock.
 func (r *hostRecord) forget() {
 	for _, a := range r.accounts {

@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
+	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -104,36 +105,44 @@ func (f *Fleet) FindLeftovers(ctx context.Context, selection prune.Selection) []
 	found := make([][]Leftovers, len(hosts))
 	f.parallel(Forks, len(hosts), func(i int) {
 		h := hosts[i]
+		isWhole := true
+		warn := func(err error) {
+			if err != nil && ctx.Err() == nil {
+				isWhole = false
+				h.events.WarnOf(h.Name, warning.HostRecord.Labelf("%s: leftovers were not looked for: %v", h.Name, fault.WithoutHost(err)))
+			}
+		}
 		if !selection.IsZero() && h.description.of != nil && !h.seen.primed && h.record.current() == nil {
-			readRecord(ctx, h)
+			warn(readRecord(ctx, h))
 		}
 		for _, s := range sitesOf(h, names[h]) {
 			leftovers, err := f.cfg.Book.Find(s.Site, selection, func(scripts ...sh.Script) ([]string, error) { return s.run(ctx, session.Preview, scripts...) })
-			if err != nil && ctx.Err() == nil {
-				warnOfSearch(h, err)
-			}
+			warn(err)
 			if len(leftovers) > 0 { // inferred secrets leave the digests of a plan as they are
 				h.events.Mask.Infer(s.Record.Secrets...)
 			}
 			found[i] = append(found[i], Leftovers{Account: s.account, Machine: names[h][0], Found: leftovers, Secrets: s.Record.Secrets})
+		}
+		if f.cfg.Check && !selection.IsZero() && (!isWhole || h.record.isUnreadable()) {
+			reportUncheckedPrune(h)
 		}
 	})
 	return withoutRepeats(slices.Concat(found...))
 }
 
 // readRecord makes the first round trip of a host.
-func readRecord(ctx context.Context, h *Host) {
+func readRecord(ctx context.Context, h *Host) error {
 	err := h.session.Connect(ctx, 1)
-	if err == nil {
-		err = h.prime(ctx)
+	if err != nil {
+		return err
 	}
-	if err != nil && ctx.Err() == nil {
-		warnOfSearch(h, err)
-	}
+	return h.prime(ctx)
 }
 
-func warnOfSearch(h *Host, err error) {
-	h.events.WarnOf(h.Name, warning.LeftoverKept.Labelf("%s: leftovers were not looked for: %v", h.Name, fault.WithoutHost(err)))
+// reportUncheckedPrune keeps a check from counting the host as in sync. It does not fail the host, since that
+// would stop the apply of all others.
+func reportUncheckedPrune(h *Host) {
+	reportUnchecked(h, report.Event{Type: report.TypeTask, Task: "prune leftovers"}, "hrun could not look for them")
 }
 
 // machineNames returns, for each host, the names of all hosts that connect to the same place or have the

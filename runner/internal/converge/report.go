@@ -355,3 +355,15 @@ func skip(lists ...[]*item) {
 		}
 	}
 }
+
+// reportUnchecked reports work outside the stages that a check has not looked at. The event names that work.
+func reportUnchecked(h *Host, e report.Event, why string) {
+	e.Kind = report.Task
+	e.Host = h.Name
+	e.Result = report.Skipped
+	e.Unchecked = true
+	e.Found = "not checked: " + why
+	h.Outcome.counts.Unchecked++
+	h.Outcome.count(e.Result)
+	h.events.Emit(e)
+}

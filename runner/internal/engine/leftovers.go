@@ -147,7 +147,7 @@ func (r *run) warnOfOtherOwners(found []converge.Leftovers) {
 		isAccepted := r.engine.Accepted != nil && r.engine.Accepted(host, warning.LeftoverKept)
 		if len(files) > 0 && !isAccepted {
 			r.events.WarnOf(host, warning.LeftoverKept.Labelf("%s: apply the other project, playbook, inventory or host name that claims these leftovers; "+
-				"if it is gone, as after a rename, apply this one, and then remove the old claims from the host: %s",
+				"if it is gone, as after a rename, apply this one, then all others, and remove the old claims that this check still names: %s",
 				host, printable.Text(strings.Join(slices.Compact(files), " or "))))
 		}
 	}
