@@ -50,8 +50,11 @@ func repositoryOf(c gitrepo.Checkout) (r repository) {
 // nameIn returns the key of an address without its server, such as "ops/shop", which mirrors usually keep. It leaves
 // out what Bitbucket and Azure DevOps add to only one of a repository's addresses.
 func nameIn(address string) Key {
-	name := strings.ToLower(address)
-	name = name[strings.Index(name, "/")+1:] // all of it if it has no server, as with CodeCommit
+	address = strings.ToLower(address)
+	_, name, hasServer := strings.Cut(address, "/")
+	if !hasServer { // as with CodeCommit
+		name = address
+	}
 	name = strings.TrimPrefix(strings.TrimPrefix(name, "scm/"), "v3/")
 	return KeyOf(strings.ReplaceAll(name, "/_git/", "/"))
 }
@@ -156,7 +159,7 @@ func parseRepositories(text string) (list repositories, _ error) {
 	return list, nil
 }
 
-// repositoriesOn returns the owner's list on a site, which is empty if there is no such file.
+// repositoriesOn reads the owner's list from a site. A missing file counts as an empty list.
 func (d *Description) repositoriesOn(s Site) (repositories, error) {
 	name := d.owner + repositoriesSuffix
 	text, exists := s.Record.Claims[name]

@@ -105,11 +105,11 @@ func (f *Fleet) FindLeftovers(ctx context.Context, selection prune.Selection) []
 	found := make([][]Leftovers, len(hosts))
 	f.parallel(Forks, len(hosts), func(i int) {
 		h := hosts[i]
-		isWhole := true
+		hasFailed := false
 		warn := func(err error) {
 			if err != nil && ctx.Err() == nil {
-				isWhole = false
-				h.events.WarnOf(h.Name, warning.HostRecord.Labelf("%s: leftovers were not looked for: %v", h.Name, fault.WithoutHost(err)))
+				hasFailed = true
+				h.events.WarnOf(h.Name, warning.LeftoverKept.Labelf("%s: leftovers were not looked for: %v", h.Name, fault.WithoutHost(err)))
 			}
 		}
 		if !selection.IsZero() && h.description.of != nil && !h.seen.primed && h.record.current() == nil {
@@ -123,7 +123,7 @@ func (f *Fleet) FindLeftovers(ctx context.Context, selection prune.Selection) []
 			}
 			found[i] = append(found[i], Leftovers{Account: s.account, Machine: names[h][0], Found: leftovers, Secrets: s.Record.Secrets})
 		}
-		if f.cfg.Check && !selection.IsZero() && (!isWhole || h.record.isUnreadable()) {
+		if f.cfg.Check && !selection.IsZero() && (hasFailed || h.record.isUnreadable()) {
 			reportUncheckedPrune(h)
 		}
 	})
