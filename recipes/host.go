@@ -108,7 +108,7 @@ func (h *Host) addErrorAt(caller program.Caller, err error) {
 
 // Do appends tasks that describe the host's state, in order. Two roles can require the
 // same thing: an identical state or check is added again only if the work between them may have
-// changed it, and an identical script never is. A different task with the same name
+// changed it. An identical script runs at most once. A different task with the same name
 // is a contradiction, and fails the build; for a sequence, use [Host.Task].
 //
 // Do compares a task only with the last one of that name, and only if both come from Do in the same

@@ -133,7 +133,8 @@ func (l *lowering) nextID() string {
 func (l *lowering) step(w Work) *program.Step {
 	s := &program.Step{
 		ID: l.nextID(), Title: w.Task.String(), Notify: markers(w.Notify), Final: l.stage.final,
-		Timeout: w.Limits.Timeout, Attempts: w.Limits.Tries, Delay: w.Limits.Pause, Caller: w.caller, Repeat: w.repeat,
+		Timeout: w.Limits.Timeout, Attempts: w.Limits.Tries, Delay: w.Limits.Pause, Caller: w.caller,
+		Repeat: w.repeat, Rerun: w.rerun(),
 	}
 	if l.tags != nil {
 		l.tags[s] = w.tags

@@ -34,28 +34,45 @@ func (h *Host) needsRepeat(i int) bool {
 // warnOfDropped takes work that is not added again. If that always runs, the recipe may have meant it to follow a change.
 func (h *Host) warnOfDropped(i int, again program.Caller) {
 	w := h.Work[i]
-	t := w.Task
-	if d, ok := t.(Delegated); ok {
-		t = d.Task
-	}
 	changes := func(later Work) bool { return len(later.effects().Alters) > 0 }
-	if h.play != nil && settledPlan(t).Always && slices.ContainsFunc(h.Work[i+1:], changes) {
+	if h.play != nil && settledPlan(undelegated(w.Task)).Always && slices.ContainsFunc(h.Work[i+1:], changes) {
 		text := fmt.Sprintf("%s: %s is dropped, since %s has already added it; to run it again, use Task instead of Do", again.Short(), w.Task, w.caller.Short())
 		h.play.Warn("%s", warning.DroppedScript.Label(text))
 	}
 }
 
-// runsOnce reports whether a task is a script, or anything else that is no state. For one that
+// runsOnce reports whether a task has no state that could be verified again. For one that
 // only shows this on a host, see [program.Step.Repeat].
 func runsOnce(t tasks.Task) bool {
-	switch t := t.(type) {
-	case Delegated:
-		return runsOnce(t.Task)
+	t = undelegated(t)
+	switch t.(type) {
 	case Message, program.Flow:
 		return true
 	}
-	e, _ := effect.Of(t, "")
-	return alters(e, effect.Anything) || settledPlan(t).Always
+	return settledPlan(t).Always
+}
+
+// rerun implements [program.Step.Rerun].
+func (w Work) rerun() program.Rerun {
+	if !w.repeat {
+		return program.RerunAlways
+	}
+	e, _ := effect.Of(undelegated(w.Task), "")
+	_, isDelegated := w.Task.(Delegated)
+	switch {
+	case !alters(e, effect.Anything):
+		return program.RerunAlways
+	case isDelegated:
+		return program.RerunNever
+	}
+	return program.RerunIfFirst
+}
+
+func undelegated(t tasks.Task) tasks.Task {
+	if d, ok := t.(Delegated); ok {
+		return undelegated(d.Task)
+	}
+	return t
 }
 
 // settledPlan returns what a task plans once it has run, as far as its sample tells.

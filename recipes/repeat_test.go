@@ -48,7 +48,8 @@ func TestDoRepeatsWhatMayHaveChanged(t *testing.T) {
 		{script, nil, 1},
 		{script, conf, 1},
 		{script, healthy, 1},
-		{command.Command{Name: "init", Script: "true", Creates: "/srv/app"}, script, 1},
+		{command.Command{Name: "init", Script: "true", Creates: "/srv/app"}, script, 2},
+		{command.Command{Name: "init", Script: "true", Creates: "/srv/app"}, healthy, 1},
 	} {
 		s := recipes.Must(build(t, func(h *recipes.Host) {
 			ring := h.Handler("ring", bell{"ding"})

@@ -17,7 +17,6 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/plan"
-	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/wait"
@@ -97,21 +96,6 @@ func TestPlanNamesTheLineThatUsesTheClock(t *testing.T) {
 	if !errors.As(err, new(*plan.StaleError)) || !strings.Contains(err.Error(), "rebuild_test.go:") {
 		t.Errorf("applying it: %v", err)
 	}
-}
-
-// undeclared hides from the build that its task is a script.
-type undeclared struct{ tasks.Task }
-
-func TestDoRepeatsAStateButNoScript(t *testing.T) {
-	t.Parallel()
-	l := newLab(t, "a")
-	l.succeeds(false, everywhere(func(h *recipes.Host) {
-		all := []tasks.Task{l.word("a", "service", "running"), l.appending("a", "one", "true"), undeclared{l.appending("a", "two", "true")}}
-		h.Do(all...)
-		h.Do(l.appending("a", "stop", sh.Cmd("rm", l.path("a", "service"))))
-		h.Do(all...)
-	}))
-	l.expectText(l.read("a", "log")+l.read("a", "service"), "one\ntwo\nstop\nrunning\n")
 }
 
 func TestPanicInARoleHasItsOwnFrames(t *testing.T) {

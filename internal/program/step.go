@@ -56,6 +56,8 @@ type Step struct {
 	// work that always runs, that is not done twice.
 	Repeat bool
 
+	Rerun Rerun // of such a step
+
 	Marker *Marker // of a Handler
 	Covers []*Step // of the marker of a rolling update: the steps around the work
 	Block  *Block  // of a Try
@@ -222,3 +224,13 @@ type Answer struct {
 	Err               error
 	Unasked, Excluded bool
 }
+
+// Rerun says when a step with [Step.Repeat] does its work if that is due. A script must not run twice.
+type Rerun uint8
+
+// The values of Rerun.
+const (
+	RerunAlways  Rerun = iota // for a state
+	RerunIfFirst              // for a script: only if the earlier steps have had nothing to do
+	RerunNever                // for a script whose earlier steps the engine does not keep, as on a delegate or in a flow
+)

@@ -83,6 +83,10 @@ func (c *call) doTyped(limits *program.Step, t tasks.Task, next ...tasks.Task) (
 		s.Attempts = limits.Attempts
 		s.Delay = limits.Delay
 		s.Quiet = limits.Quiet
+		s.Repeat = limits.Repeat
+		if limits.Rerun != program.RerunAlways {
+			s.Rerun = program.RerunNever
+		}
 		if !to.login.Become.Enabled { // as in a recipe, its scripts have hrun's own umask and PATH
 			s.Login = nil
 		}

@@ -74,8 +74,11 @@ func (it *item) planFrom(output string) (p plan) {
 		p.err = &tasks.FinalError{Err: errors.New("rebooting a chroot would reboot the control node")}
 		return p
 	}
-	if it.host.fleet.cfg.DriftOnly && onlyRefreshes(p.change) || it.step.Repeat && p.change.Always {
+	if it.host.fleet.cfg.DriftOnly && onlyRefreshes(p.change) {
 		p.change = tasks.Change{Found: p.change.Found}
+	}
+	if it.step.Repeat {
+		p.change = it.withoutSecondRun(p.change)
 	}
 	if p.change.Tentative == "" && it.changingSource != "" {
 		p.change.Tentative = "it was built from the output of " + it.changingSource

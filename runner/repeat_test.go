@@ -1,0 +1,99 @@
+package runner_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// undeclared hides from the build that its task is a script.
+type undeclared struct{ tasks.Task }
+
+func TestDoRepeatsAStateButNoScript(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a")
+	l.succeeds(false, everywhere(func(h *recipes.Host) {
+		all := []tasks.Task{l.word("a", "service", "running"), l.appending("a", "one", "true"), undeclared{l.appending("a", "two", "true")}}
+		h.Do(all...)
+		h.Do(l.appending("a", "stop", sh.Cmd("rm", l.path("a", "service"))))
+		h.Do(all...)
+	}))
+	l.expectText(l.read("a", "log")+l.read("a", "service"), "one\ntwo\nstop\nrunning\n")
+}
+
+// starting returns a script that starts the service of host a, unless that is running.
+func (l *lab) starting() command.Command {
+	service := l.path("a", "service")
+	return command.Command{Name: "start", Script: l.appending("a", "start", sh.Cmd("touch", service)).Script, Unless: sh.Cmd("test", "-e", service)}
+}
+
+func TestDoRunsAGuardedScriptAtMostOnce(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		running, stops, delegated bool
+		calls                     int
+		log                       string
+		warns                     bool
+	}{
+		"never due":              {running: true, calls: 2, log: "work"},
+		"due at first":           {calls: 2, log: "start work"},
+		"due later":              {running: true, stops: true, calls: 2, log: "work start"},
+		"due twice":              {stops: true, calls: 2, log: "start work", warns: true},
+		"due later, and again":   {running: true, stops: true, calls: 3, log: "work start work", warns: true},
+		"delegated, due later":   {running: true, stops: true, delegated: true, calls: 2, log: "work", warns: true},
+		"delegated, due at once": {delegated: true, calls: 2, log: "start work"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			l := newLab(t, "a", "b")
+			if c.running {
+				l.write("a", "service", "")
+			}
+			var start tasks.Task = l.starting()
+			if c.delegated {
+				start = recipes.Delegated{Host: l.host[1], Task: start}
+			}
+			work := l.appending("a", "work", "true")
+			if c.stops {
+				work = l.appending("a", "work", sh.Cmd("rm", l.path("a", "service")))
+			}
+			r := func(p *recipes.Play) error {
+				return p.On("a", asRole(func(h *recipes.Host) {
+					h.Do(start)
+					for range c.calls - 1 {
+						h.Task(work)
+						h.Do(start)
+					}
+				}))
+			}
+			checked, _ := l.succeeds(true, r)
+			l.expectText(strings.Join(checked.warnings(), ""), "")
+
+			applied, _ := l.succeeds(false, r)
+			l.expectText(strings.Join(strings.Fields(l.read("a", "log")), " "), c.log)
+			warnings := strings.Join(applied.warnings(), "")
+			if strings.Contains(warnings, "does not run again") != c.warns {
+				t.Errorf("warnings: %q", warnings)
+			}
+		})
+	}
+}
+
+func TestPlanWithARepeatedScriptApplies(t *testing.T) {
+	t.Parallel()
+	for running, want := range map[bool]string{true: "stop\nstart\n", false: "start\nstop\n"} {
+		l := newLab(t, "a")
+		if running {
+			l.write("a", "service", "")
+		}
+		l.viaFile(runner.Options{}, everywhere(func(h *recipes.Host) {
+			h.Do(l.starting(), l.appending("a", "stop", sh.Cmd("rm", l.path("a", "service"))), l.starting())
+		}))
+		l.expectText(l.read("a", "log"), want)
+	}
+}
