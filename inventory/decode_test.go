@@ -3,6 +3,7 @@ package inventory
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"net/netip"
 	"reflect"
 	"strings"
@@ -89,6 +90,20 @@ func TestDecode(t *testing.T) {
 	}
 	if s := fmt.Sprint(got.Any); s != "[1 map[a:<nil>]]" {
 		t.Errorf("%s", s)
+	}
+}
+
+func TestDecodeMode(t *testing.T) {
+	for text, want := range map[string]fs.FileMode{`0440`: 0o440, `"0440"`: 0o440, `"0644"`: 0o644, `0o600`: 0o600, `420`: 0o644, `"420"`: 0o644} {
+		var got fs.FileMode
+		err := decodeText(t, " "+text, &got)
+		if err != nil || got != want {
+			t.Errorf("%s gives %o, want %o: %v", text, got, want, err)
+		}
+	}
+	err := decodeText(t, ` "0648"`, new(fs.FileMode))
+	if !strings.Contains(fmt.Sprint(err), "not an octal mode") {
+		t.Errorf("error: %v", err)
 	}
 }
 

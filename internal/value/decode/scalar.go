@@ -33,6 +33,10 @@ func decodeScalar(n value.Node, into reflect.Value) error {
 			return fmt.Errorf("%q is not a duration, such as 20s or 1m30s", s)
 		}
 		return nil
+	case *fs.FileMode:
+		if n.Kind != value.Number && strings.HasPrefix(strings.TrimSpace(s), "0") { // as in -e mode=0640
+			return decodeMode(n, target)
+		}
 	}
 	base, digits := 10, strings.TrimSpace(n.Digits())
 	if n.Kind == value.Number {
