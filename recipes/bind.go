@@ -39,8 +39,10 @@ func (b bound) Build(p *Play) error {
 		run := program.BuildOf(p.Context())
 		return slices.DeleteFunc(p.Inventory.Hosts(), func(h inventory.Host) bool { return !run.Selects(h.Name) }), nil
 	}
+	warn := func(w string) { p.Warn("%s", w) }
+	binding.WarnOfMisspelled(p.Inventory, b.variable, b.recipe, warn)
 	r, err := perVariant(p.Inventory, b.variable, included, func(inv *inventory.Inventory) (Recipe, error) {
-		return binding.Bind(inv, b.variable, b.recipe, func(w string) { p.Warn("%s", w) })
+		return binding.Bind(inv, b.variable, b.recipe, warn)
 	})
 	if err != nil {
 		return err

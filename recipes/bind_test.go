@@ -46,12 +46,29 @@ func (r *switched) Build(p *recipes.Play) error {
 	return webShop{Version: fmt.Sprint(r.TLS, r.Port)}.Build(p)
 }
 
+type pointerDefaults struct{ Port int }
+
+func (r *pointerDefaults) WithDefaults() { r.Port = 80 }
+
+func (r pointerDefaults) Build(p *recipes.Play) error { return Listener(r).Build(p) }
+
+type Listener struct{ Port int }
+
+func (Listener) WithDefaults() Listener { return Listener{Port: 80} }
+
+func (l Listener) Build(p *recipes.Play) error {
+	return p.On("all", does(recipes.Message{Name: fmt.Sprint("port ", l.Port)}))
+}
+
+type embeddedDefaults struct{ Listener }
+
 func TestParametersOfAProgram(t *testing.T) {
 	const (
-		none   = "all: {hosts: {a: {}}}"
-		common = "all: {hosts: {a: {}}, vars: {web_shop: {version: v1, spares: 0, listen: {backlog: 9}}}}"
-		varied = "all: {hosts: {a: {web_shop: {version: v1}}, b: {web_shop: {version: v2}}}}"
-		other  = "all: {hosts: {a: {}}, vars: {store: {listen: {port: 1}}}}"
+		none    = "all: {hosts: {a: {}}}"
+		common  = "all: {hosts: {a: {}}, vars: {web_shop: {version: v1, spares: 0, listen: {backlog: 9}}}}"
+		varied  = "all: {hosts: {a: {web_shop: {version: v1}}, b: {web_shop: {version: v2}}}}"
+		listens = "all: {hosts: {a: {}}, vars: {listener: {port: 0}}}"
+		other   = "all: {hosts: {a: {}}, vars: {store: {listen: {port: 1}}}}"
 	)
 	set := webShop{Version: "own", Spares: 2}
 	withPort := webShop{Version: "own"}
@@ -63,21 +80,27 @@ func TestParametersOfAProgram(t *testing.T) {
 		recipe        recipes.Recipe
 		want, warning string // no task is wanted if a parameter is missing
 	}{
-		"bound":                    {common, recipes.Bind("web_shop", webShop{}), "v1 0 {8080 9}", ""},
-		"the program wins":         {common, recipes.Bind("web_shop", &withPort), "own 0 {81 9}", ""},
-		"per host":                 {varied, recipes.Bind("web_shop", webShop{Spares: 1}), "v2 1 {8080 5}", ""},
-		"unexported field":         {common, recipes.Bind("unset", webShop{Version: "own", Spares: 1, decodes: true}), "v1 0 {8080 9}", ""},
-		"bound and missing":        {none, recipes.Bind("web_shop", webShop{Spares: 1}), "", ""},
-		"missing text":             {common, webShop{Spares: 1}, "", ""},
-		"missing number":           {common, recipes.Named{Name: "web_shop", Recipe: &webShop{Version: "own"}}, "", ""},
-		"required number set to 0": {none, webShop{Version: "own"}, "own 0 {0 0}", "spares, which is required"},
-		"unbound variable":         {common, set, "own 2 {0 0}", "the inventory sets web_shop"},
-		"under another name":       {other, set, "own 2 {0 0}", "the inventory sets store"},
-		"unbound defaults":         {none, set, "own 2 {0 0}", "listen.port, listen.backlog, which hrun keeps"},
-		"some defaults":            {none, &withPort, "own 0 {81 0}", "listen.backlog, which hrun keeps"},
-		"default set to 0":         {none, cleared, "own 0 {8080 0}", "listen.backlog, which hrun keeps"},
-		"default set to false":     {none, &switched{}, "false 0", "tls, port, which hrun keeps"},
-		"decodes its parameters":   {common, webShop{decodes: true}, "v1 0 {0 9}", ""},
+		"bound":                     {common, recipes.Bind("web_shop", webShop{}), "v1 0 {8080 9}", ""},
+		"the program wins":          {common, recipes.Bind("web_shop", &withPort), "own 0 {81 9}", ""},
+		"per host":                  {varied, recipes.Bind("web_shop", webShop{Spares: 1}), "v2 1 {8080 5}", ""},
+		"unexported field":          {common, recipes.Bind("unset", webShop{Version: "own", Spares: 1, decodes: true}), "v1 0 {8080 9}", ""},
+		"bound and missing":         {none, recipes.Bind("web_shop", webShop{Spares: 1}), "", ""},
+		"missing text":              {common, webShop{Spares: 1}, "", ""},
+		"missing number":            {common, recipes.Named{Name: "web_shop", Recipe: &webShop{Version: "own"}}, "", ""},
+		"required number set to 0":  {none, webShop{Version: "own"}, "own 0 {0 0}", "spares, which is required"},
+		"unbound variable":          {common, set, "own 2 {0 0}", "the inventory sets web_shop"},
+		"under another name":        {other, set, "own 2 {0 0}", "the inventory sets store"},
+		"unbound defaults":          {none, set, "own 2 {0 0}", "listen.port, listen.backlog, which hrun keeps"},
+		"some defaults":             {none, &withPort, "own 0 {81 0}", "listen.backlog, which hrun keeps"},
+		"default set to 0":          {none, cleared, "own 0 {8080 0}", "listen.backlog, which hrun keeps"},
+		"default set to false":      {none, &switched{}, "false 0", "tls, port, which hrun keeps"},
+		"misspelled variable":       {common, recipes.Bind("web_shpo", set), "own 2 {8080 5}", "the inventory sets web_shop, but the recipe is bound to web_shpo"},
+		"another instance":          {common, recipes.Bind("web_shop_b", set), "own 2 {8080 5}", ""},
+		"pointer defaults":          {none, recipes.Bind("listener", pointerDefaults{}), "port 0", "port, which hrun keeps; for the default, add the method func (pointerDefaults) WithDefaults() pointerDefaults"},
+		"pointer defaults, unbound": {none, pointerDefaults{}, "port 0", "add the method"},
+		"pointer defaults, set":     {listens, recipes.Bind("listener", pointerDefaults{}), "port 0", ""},
+		"embedded defaults":         {none, recipes.Bind("listener", embeddedDefaults{}), "port 0", "port, which hrun keeps; for the default, add the method"},
+		"decodes its parameters":    {common, webShop{decodes: true}, "v1 0 {0 9}", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			ctx := program.WithBuild(t.Context(), func(b *program.Build) { b.AuditsParameters = true })

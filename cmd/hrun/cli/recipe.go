@@ -35,16 +35,15 @@ type Recipe struct {
 }
 
 // Of registers a recipe under a name. Its parameters are decoded from the inventory
-// variable of that name, on top of defaults.
+// variable of that name, on top of defaults. If R has a method WithDefaults, pass its result: hrun keeps
+// the zeros in defaults, and warns of those that the method would replace.
 //
 // If *R has a method SetInstance(name string), RECIPE@NAME calls it on a copy of defaults
 // and then decodes the variable RECIPE_NAME. See [recipes.Instance].
 func Of[R recipes.Recipe](name, doc string, defaults R) Recipe {
 	r := Recipe{Name: name, Doc: doc, Defaults: defaults, Instance: instances(defaults)}
 	r.New = func(inv *inventory.Inventory) (recipes.Recipe, error) {
-		made := defaults
-		err := inv.Parameters(catalog.Recipe{Name: name}.Variable(), &made)
-		return made, err
+		return binding.Override(inv, catalog.Recipe{Name: name}.Variable(), defaults, decode.WarnOf(inv))
 	}
 	return r
 }
@@ -60,8 +59,7 @@ func instances[R recipes.Recipe](defaults R) func(*inventory.Inventory, string, 
 	return func(inv *inventory.Inventory, name, variable string) (recipes.Recipe, error) {
 		made := defaults
 		any(&made).(nameable).SetInstance(name)
-		err := inv.Parameters(variable, &made)
-		return made, err
+		return binding.Override(inv, variable, made, decode.WarnOf(inv))
 	}
 }
 

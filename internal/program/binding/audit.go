@@ -52,13 +52,9 @@ func (a *Audit) Finish(name string, recipe any) (warnings []string, err error) {
 	if len(unbound) > 0 { // that is where they were to come from
 		missing, doubtful = append(missing, doubtful...), nil
 	}
-	warn := func(parameters []string, outcome string) {
-		if len(parameters) > 0 {
-			warnings = append(warnings, warning.UnboundParameters.Labelf("the recipe %s has a zero in %s, %s", name, strings.Join(parameters, ", "), outcome))
-		}
-	}
-	warn(a.lackingDefaults(recipe, given), "which hrun keeps; for the default, "+advice)
-	warn(doubtful, "which is required; unless you mean 0, set the field, or "+advice)
+	warn := func(text string) { warnings = append(warnings, text) }
+	warnOfZeros(name, lackingDefaults(recipe, given, a.ledger), remedy(t, advice), warn)
+	warnOfZeros(name, doubtful, "which is required; unless you mean 0, set the field, or "+advice, warn)
 	for _, parameter := range missing {
 		err = errors.Join(err, fmt.Errorf("parameter %s: %w; set the field, or %s", parameter, inventory.ErrRequired, advice))
 	}
@@ -95,15 +91,28 @@ func (a *Audit) unbound(names []string, parameters []decode.Parameter) (found []
 		return names[i : i+1]
 	}
 	for _, name := range slices.Sorted(maps.Keys(unused)) {
-		if a.fills(unused[name], parameters) {
+		if fills(unused[name], parameters) {
 			found = append(found, name)
 		}
 	}
 	return found
 }
 
+// WarnOfMisspelled reports a variable that is not set, if the inventory has the recipe's parameters under a similar name.
+func WarnOfMisspelled(inv *inventory.Inventory, variable string, recipe any, warn func(string)) {
+	if isSet(inv, variable) {
+		return
+	}
+	unused := inv.Unused()
+	near := inventory.Nearest(variable, unused.Names())
+	isInstance := strings.HasPrefix(near, variable+"_") || strings.HasPrefix(variable, near+"_")
+	if near != "" && !isInstance && fills(unused[near], decode.Parameters(copyOf(recipe), nil)) {
+		warn(warning.UnboundParameters.Labelf("the inventory sets %s, but the recipe is bound to %s, which is not set", near, variable))
+	}
+}
+
 // fills reports whether a value is a mapping of nothing but parameters, of which one was not set.
-func (a *Audit) fills(v inventory.Value, parameters []decode.Parameter) (fills bool) {
+func fills(v inventory.Value, parameters []decode.Parameter) (fills bool) {
 	var mapping map[string]any
 	text, _ := json.Marshal(v)
 	_ = json.Unmarshal(text, &mapping) // any other value has no keys

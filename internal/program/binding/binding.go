@@ -4,6 +4,7 @@ package binding
 
 import (
 	"reflect"
+	"slices"
 
 	"github.com/hrun-dev/hrun/internal/value/decode"
 	"github.com/hrun-dev/hrun/inventory"
@@ -15,10 +16,35 @@ func Bind[R any](inv *inventory.Inventory, variable string, recipe R, warn func(
 	made := copyOf(Defaults(recipe))
 	err := inv.Parameters(variable, made.Addr().Interface())
 	overlay(made, copyOf(recipe))
-	if err == nil {
+	if err == nil && hasDefaults(made.Type()) {
 		warnOfDerived(inv, variable, recipe, made, warn)
+	} else if err == nil {
+		warnOfLacking(inv, variable, recipe, made, warn)
 	}
 	return like(recipe, made), err
+}
+
+// Override returns a copy of the defaults with the parameters that the variable sets. It does not apply
+// WithDefaults, since a zero among the defaults may be meant. Warn gets labeled warnings.
+func Override[R any](inv *inventory.Inventory, variable string, defaults R, warn func(string)) (R, error) {
+	made := defaults
+	var into any = &made
+	if reflect.TypeFor[R]().Kind() == reflect.Pointer && isSet(inv, variable) { // otherwise the program keeps its own pointer
+		made = like(defaults, copyOf(defaults))
+		into = made
+	}
+	err := inv.Parameters(variable, into)
+	if err == nil && any(made) != nil {
+		warnOfLacking(inv, variable, defaults, copyOf(made), warn)
+	}
+	return made, err
+}
+
+func isSet(inv *inventory.Inventory, variable string) bool {
+	return slices.ContainsFunc(inv.Hosts(), func(h inventory.Host) bool {
+		_, set := h.Vars[variable]
+		return set
+	})
 }
 
 // Defaults returns a copy of the recipe whose zero fields are taken from the result of its method

@@ -17,7 +17,7 @@ const trials = 16
 // variable. It names no value, since that may be secret.
 func warnOfDerived(inv *inventory.Inventory, variable string, recipe any, bound reflect.Value, warn func(string)) {
 	t := bound.Type()
-	if !hasDefaults(t) || isBuiltIn(t) || !decode.IsGroup(t) {
+	if isBuiltIn(t) || !decode.IsGroup(t) {
 		return
 	}
 	without, with := copyOf(recipe), reflect.New(t).Elem()
