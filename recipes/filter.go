@@ -90,6 +90,7 @@ func (f Filter) build(ctx context.Context, known Facts, inv *inventory.Inventory
 
 func (f Filter) trim(p *Play) {
 	incomplete, kept := map[string]bool{}, map[string]bool{}
+	builds := f.untaggedBuilds(p)
 	for _, n := range p.Needs() {
 		incomplete[n.Host.Name] = true
 	}
@@ -111,6 +112,7 @@ func (f Filter) trim(p *Play) {
 		}
 	}
 	p.asked.needs = slices.DeleteFunc(p.asked.needs, func(n Need) bool { return !n.All && !kept[n.Host.Name] })
+	p.warnOfSkippedBuilds(builds)
 }
 
 // trimStage removes what is not selected, and the hosts that have nothing left. A rolling

@@ -1,0 +1,38 @@
+package recipes
+
+import (
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+)
+
+// Users do not think of a stage on the control node when they select tags, just as when they write a limit.
+
+var localRead = lazyregexp.New(`\.(Local|Entries|DirFS|Glob|Open|ReadDir|ReadFile|RenderFile)\(`)
+
+// untaggedBuilds returns the stages that may make local files, and that only [Filter.Tags] can leave out.
+// Call it before the play is trimmed.
+func (f Filter) untaggedBuilds(p *Play) (builds []*Stage) {
+	if len(f.Tags) == 0 || len(f.Stages) > 0 {
+		return nil
+	}
+	for _, s := range p.Stages {
+		isUntaggedChange := func(w Work) bool { return len(w.tags) == 0 && isTask(w) && mayChange(w.Task) }
+		if s.worksOnControlNode() && len(s.Tags) == 0 && slices.ContainsFunc(s.Hosts[0].Work, isUntaggedChange) {
+			builds = append(builds, s)
+		}
+	}
+	return builds
+}
+
+// warnOfSkippedBuilds names those of the stages that are left out while a later one runs.
+func (p *Play) warnOfSkippedBuilds(builds []*Stage) {
+	runs := func(s *Stage) bool { return len(s.Hosts) > 0 }
+	for i, s := range p.Stages {
+		isSkipped := slices.Contains(builds, s) && !runs(s)
+		if isSkipped && slices.ContainsFunc(p.Stages[i:], runs) && (p.sourceHas(localRead()) || !p.hasSource()) {
+			p.Warn("%s", warning.LocalFile.Labelf("stage %s is skipped, since it has no tags, so later stages send its files as they are; to run it, give it a selected tag or %q", s.Name, Always))
+		}
+	}
+}
