@@ -11,6 +11,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/pausedbuild"
+	"github.com/hrun-dev/hrun/internal/program/reuse"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -62,11 +63,12 @@ type Play struct {
 	outlines      map[*Host]hostOutline // see [Play.recognize]
 	asked         asked
 	filter        Filter
-	tags          []string   // sorted
-	moreTags      bool       // a flow may have tags that only the run will show
-	aside         *aside     // while a variant of a recipe is being built
-	otherVariants func()     // builds those that are left; see [Play.pauseDuringStage]
-	given         secret.Set // secrets in parameters and variables
+	tags          []string      // sorted
+	moreTags      bool          // a flow may have tags that only the run will show
+	aside         *aside        // while a variant of a recipe is being built
+	otherVariants func()        // builds those that are left; see [Play.pauseDuringStage]
+	given         secret.Set    // secrets in parameters and variables
+	fields        reuse.Tracker // nil once the play is built
 
 	recipe Recipe // that is being built, as the run has got it
 	built  []builtRecipe
@@ -135,6 +137,7 @@ func BuildContext(ctx context.Context, known Facts, inv *inventory.Inventory, se
 }
 
 func (p *Play) build(rs []Recipe) error {
+	p.fields = reuse.Tracker{}
 	for _, r := range rs {
 		from, sound := len(p.Stages), p.faults == nil
 		p.Unreachable = Unreachable{}
@@ -159,6 +162,7 @@ func (p *Play) build(rs []Recipe) error {
 			p.hintAtLocalStage(from)
 		}
 	}
+	p.fields = nil
 	p.handlers, p.rollings = nil, nil // a recipe may have replaced handlers
 	for _, s := range p.Stages {
 		p.check(s)

@@ -50,7 +50,7 @@ func (p *Play) playOf(h inventory.Host) *Play {
 
 // scratch returns an empty play that builds like p.
 func (p *Play) scratch() *Play {
-	return &Play{ctx: p.ctx, Inventory: p.Inventory, Secrets: p.Secrets, known: p.known, filter: p.filter}
+	return &Play{ctx: p.ctx, Inventory: p.Inventory, Secrets: p.Secrets, known: p.known, filter: p.filter, fields: p.fields}
 }
 
 // shared reports whether a host has no parameters of its own, and works for all others.

@@ -1,0 +1,106 @@
+package recipes_test
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/recipestest"
+	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/packages"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+func withEnvironment(name string, env map[string]string) command.Run {
+	return command.Run{Name: name, Script: "true", Environment: env}
+}
+
+func TestOverwrittenFieldOfAnEarlierTaskIsRefused(t *testing.T) {
+	for name, c := range map[string]struct {
+		turn    func(h *recipes.Host, item string, env map[string]string, list []string)
+		refused string // the field
+	}{
+		"a reused map": {func(h *recipes.Host, item string, env map[string]string, _ []string) {
+			env["SITE"] = item
+			h.Do(withEnvironment(item, env))
+		}, "Environment"},
+		"one name": {func(h *recipes.Host, item string, env map[string]string, _ []string) {
+			env["SITE"] = item
+			h.Do(withEnvironment("migrate", env))
+		}, "Environment"},
+		"a cleared map": {func(h *recipes.Host, item string, env map[string]string, _ []string) {
+			clear(env)
+			env[item] = "yes"
+			h.Task(withEnvironment(item, env))
+		}, "Environment"},
+		"delegated": {func(h *recipes.Host, item string, env map[string]string, _ []string) {
+			env["SITE"] = item
+			h.Do(recipes.Delegated{Host: h.Host, Task: withEnvironment(item, env)})
+		}, "Environment"},
+		"append with room to spare": {func(h *recipes.Host, item string, _ map[string]string, list []string) {
+			h.Task(packages.Set{Names: append(list, item)})
+		}, "Names"},
+		"a copy": {func(h *recipes.Host, item string, env map[string]string, _ []string) {
+			env["SITE"] = item
+			h.Do(withEnvironment(item, maps.Clone(env)))
+		}, ""},
+		"more keys": {func(h *recipes.Host, item string, env map[string]string, _ []string) {
+			env[item] = "yes"
+			h.Do(withEnvironment(item, env))
+		}, ""},
+		"a growing value": {func(h *recipes.Host, item string, env map[string]string, _ []string) {
+			env["SITES"] += " " + item
+			h.Do(withEnvironment(item, env))
+		}, ""},
+		"another order": {func(h *recipes.Host, _ string, _ map[string]string, list []string) {
+			slices.Reverse(list)
+			h.Task(packages.Set{Names: list})
+		}, ""},
+		"parts of a list": {func(h *recipes.Host, _ string, _ map[string]string, list []string) {
+			h.Task(packages.Set{Names: list[:1:1]})
+			h.Task(packages.Set{Names: list})
+		}, ""},
+	} {
+		_, err := build(t, func(h *recipes.Host) {
+			env := map[string]string{}
+			list := append(make([]string, 0, 4), "curl", "git")
+			for _, item := range []string{"blog", "shop"} {
+				c.turn(h, item, env, list)
+			}
+		})
+		want := "shares its " + c.refused + " with the task from recipes/reuse_test.go:"
+		if (err != nil) != (c.refused != "") || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+// ownName changes a parameter for each host.
+type ownName struct {
+	Env    map[string]string
+	Secret map[string]sh.Secret
+}
+
+func (r ownName) Build(p *recipes.Play) error {
+	return p.On("all", recipes.RoleFunc(func(h *recipes.Host) error {
+		r.Env["HOST"] = h.Name
+		r.Secret["TOKEN"] = sh.NewSecret("token of " + h.Name)
+		h.Do(command.Run{Name: "join", Script: "true", Environment: r.Env, SecretEnvironment: r.Secret})
+		return nil
+	}))
+}
+
+func TestMapThatHostsOverwriteIsRefused(t *testing.T) {
+	for _, zone := range []string{"east", "west"} { // the same parameters, and others
+		inv := recipestest.Inventory(t, "all: {hosts: {a: {join: {env: {ZONE: east}}}, b: {join: {env: {ZONE: "+zone+"}}}}}")
+		_, err := recipes.Build(inv, nil, recipes.Bind("join", ownName{Secret: map[string]sh.Secret{}}))
+		for _, field := range []string{"Environment", "SecretEnvironment"} {
+			if !strings.Contains(fmt.Sprint(err), "command join shares its "+field) {
+				t.Errorf("%s, %s: %v", zone, field, err)
+			}
+		}
+	}
+}
