@@ -40,7 +40,7 @@ func TestPendingHandlerThatTheRunDoesNotHave(t *testing.T) {
 		}
 		var want []string
 		for _, of := range [][2]string{{"rolling update cluster", "rolling update cluster"}, {"handler restart app", "restart app"}} {
-			want = append(want, "a: "+of[0]+" is pending from an earlier run, but is not part of this one: apply the recipe that it belongs to, with all its tags and stages; if it was renamed or removed, do its work by hand and run: hrun handlers a --drop '"+of[1]+"'")
+			want = append(want, "a: "+of[0]+" is pending from an earlier run, but is not part of this one: apply the recipe that it belongs to, with all its tags and stages; if the recipe no longer adds it, do its work by hand and run: hrun handlers a --drop '"+of[1]+"'")
 		}
 		if got := rec.warnings(); !slices.Equal(got, want) {
 			t.Errorf("check %v: %q\nwant %q", check, got, want)

@@ -114,7 +114,7 @@ func (f *Fleet) WarnOfLeftovers() {
 			continue
 		}
 		f.cfg.Events.Warn(warning.LeftoverHandler.Labelf("%s is pending from an earlier run, but is not part of this one: apply the recipe that it belongs to, with all its tags and stages; "+
-			"if it was renamed or removed, do its work by hand and %s", subject, drop))
+			"if the recipe no longer adds it, do its work by hand and %s", subject, drop))
 	}
 }
 
