@@ -96,10 +96,10 @@ func TestParametersOfAProgram(t *testing.T) {
 		"default set to false":      {none, &switched{}, "false 0", "tls, port, which hrun keeps"},
 		"misspelled variable":       {common, recipes.Bind("web_shpo", set), "own 2 {8080 5}", "the inventory sets web_shop, but the recipe is bound to web_shpo"},
 		"another instance":          {common, recipes.Bind("web_shop_b", set), "own 2 {8080 5}", ""},
-		"pointer defaults":          {none, recipes.Bind("listener", pointerDefaults{}), "port 0", "port, which hrun keeps; for the default, add the method func (pointerDefaults) WithDefaults() pointerDefaults"},
+		"pointer defaults":          {none, recipes.Bind("listener", pointerDefaults{}), "port 0", "port, which hrun keeps; unless Build or On applies the default, add the method func (pointerDefaults) WithDefaults() pointerDefaults"},
 		"pointer defaults, unbound": {none, pointerDefaults{}, "port 0", "add the method"},
 		"pointer defaults, set":     {listens, recipes.Bind("listener", pointerDefaults{}), "port 0", ""},
-		"embedded defaults":         {none, recipes.Bind("listener", embeddedDefaults{}), "port 0", "port, which hrun keeps; for the default, add the method"},
+		"embedded defaults":         {none, recipes.Bind("listener", embeddedDefaults{}), "port 0", "port, which hrun keeps; unless Build or On applies the default, add the method"},
 		"decodes its parameters":    {common, webShop{decodes: true}, "v1 0 {0 9}", ""},
 	} {
 		t.Run(name, func(t *testing.T) {

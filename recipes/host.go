@@ -191,12 +191,7 @@ func (h *Host) accepts(t tasks.Task, caller program.Caller) bool {
 			return false
 		}
 	}
-	if h.building && h.play.fields != nil {
-		err := h.play.fields.Add(undelegated(t), caller)
-		if err != nil {
-			h.addErrorAt(caller, err)
-		}
-	}
+	h.checkReuse(t, caller)
 	return true
 }
 

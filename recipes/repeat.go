@@ -34,7 +34,7 @@ func (h *Host) needsRepeat(i int) bool {
 // warnOfDropped takes work that is not added again. If that always runs, the recipe may have meant it to follow a change.
 func (h *Host) warnOfDropped(i int, again program.Caller) {
 	w := h.Work[i]
-	changes := func(later Work) bool { return len(later.effects().Alters) > 0 }
+	changes := func(later Work) bool { return !later.repeat && len(later.effects().Alters) > 0 }
 	if h.play != nil && settledPlan(undelegated(w.Task)).Always && slices.ContainsFunc(h.Work[i+1:], changes) {
 		text := fmt.Sprintf("%s: %s is dropped, since %s has already added it; to run it again, use Task instead of Do", again.Short(), w.Task, w.caller.Short())
 		h.play.Warn("%s", warning.DroppedScript.Label(text))
@@ -52,20 +52,20 @@ func runsOnce(t tasks.Task) bool {
 	return settledPlan(t).Always
 }
 
-// rerun implements [program.Step.Rerun].
-func (w Work) rerun() program.Rerun {
+// repeatRule implements [program.Step.RepeatsWork].
+func (w Work) repeatRule() program.RepeatRule {
 	if !w.repeat {
-		return program.RerunAlways
+		return program.WheneverDue
 	}
 	e, _ := effect.Of(undelegated(w.Task), "")
 	_, isDelegated := w.Task.(Delegated)
 	switch {
 	case !alters(e, effect.Anything):
-		return program.RerunAlways
+		return program.WheneverDue
 	case isDelegated:
-		return program.RerunNever
+		return program.NeverHere
 	}
-	return program.RerunIfFirst
+	return program.IfNotYetRun
 }
 
 func undelegated(t tasks.Task) tasks.Task {

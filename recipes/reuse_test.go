@@ -27,6 +27,10 @@ func TestOverwrittenFieldOfAnEarlierTaskIsRefused(t *testing.T) {
 			env["SITE"] = item
 			h.Do(withEnvironment(item, env))
 		}, "Environment"},
+		"a longer word": {func(h *recipes.Host, item string, env map[string]string, _ []string) {
+			env["SITE"] += "0"
+			h.Do(withEnvironment(item, env))
+		}, "Environment"},
 		"one name": {func(h *recipes.Host, item string, env map[string]string, _ []string) {
 			env["SITE"] = item
 			h.Do(withEnvironment("migrate", env))
@@ -53,6 +57,7 @@ func TestOverwrittenFieldOfAnEarlierTaskIsRefused(t *testing.T) {
 		}, ""},
 		"a growing value": {func(h *recipes.Host, item string, env map[string]string, _ []string) {
 			env["SITES"] += " " + item
+			env["PATH"] = "/srv/" + item + ":" + env["PATH"]
 			h.Do(withEnvironment(item, env))
 		}, ""},
 		"another order": {func(h *recipes.Host, _ string, _ map[string]string, list []string) {
@@ -102,5 +107,18 @@ func TestMapThatHostsOverwriteIsRefused(t *testing.T) {
 				t.Errorf("%s, %s: %v", zone, field, err)
 			}
 		}
+	}
+}
+
+func TestValueThatAnotherLineReplacesWarns(t *testing.T) {
+	s := recipes.Must(build(t, func(h *recipes.Host) {
+		env := map[string]string{"LEVEL": "info"}
+		h.Do(withEnvironment("first", env))
+		env["LEVEL"] = "debug"
+		h.Do(withEnvironment("second", env))
+	}))
+	warnings := strings.Join(s.Play().Warnings, "")
+	if !strings.Contains(warnings, "command second shares its Environment") {
+		t.Errorf("warnings: %q", warnings)
 	}
 }

@@ -32,7 +32,7 @@ func (p *Play) warnOfSkippedBuilds(builds []*Stage) {
 	for i, s := range p.Stages {
 		isSkipped := slices.Contains(builds, s) && !runs(s)
 		if isSkipped && slices.ContainsFunc(p.Stages[i:], runs) && (p.sourceHas(localRead()) || !p.hasSource()) {
-			p.Warn("%s", warning.LocalFile.Labelf("stage %s is skipped, since it has no tags, so later stages send its files as they are; to run it, give it a selected tag or %q", s.Name, Always))
+			p.Warn("%s", warning.LocalFile.Labelf("stage %s is skipped, since it has no tags; if it makes files, later stages send the old ones; to run it, give it a selected tag or %q", s.Name, Always))
 		}
 	}
 }

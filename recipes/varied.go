@@ -1,6 +1,7 @@
 package recipes
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -82,8 +83,8 @@ func (v varied) build(p *Play) error {
 	all := builds{v, p, map[string]bool{}, map[string]bool{}, map[string]*Host{}}
 	each := all.buildEach()
 	used, err := all.relevant(each)
-	if missingFile(err) != "" { // one of these stages may make it
-		p.Stages = append(p.Stages, all.commonStart(each)...)
+	if missingFile(err) != "" {
+		return cmp.Or(all.addCommonStart(each), err)
 	}
 	if err != nil {
 		return err
@@ -194,30 +195,6 @@ func (all builds) relevant(each []*built) ([]*built, error) {
 	}
 	return nil, each[0].fault(each[0].err)
 }
-
-// commonStart returns the stages with which all variants begin, even those that have failed afterwards. It
-// returns nil if they cannot be joined.
-func (all builds) commonStart(each []*built) []*Stage {
-	each = slices.DeleteFunc(slices.Clone(each), func(b *built) bool { return b.variant.err != nil })
-	if len(each) == 0 {
-		return nil
-	}
-	common := each[0].stages
-	for _, b := range each {
-		for !slices.EqualFunc(common, b.stages[:min(len(common), len(b.stages))], haveOneName) {
-			common = common[:len(common)-1]
-		}
-	}
-	for _, b := range each {
-		b.stages = b.stages[:len(common)]
-		b.err = nil
-	}
-	used, _ := all.relevant(each) // none has an error
-	stages, _ := all.merge(used)  // the missing file is reported instead
-	return stages
-}
-
-func haveOneName(a, b *Stage) bool { return a.Name == b.Name }
 
 // checkUnset looks at the hosts that lack the variable. If the parameters choose the hosts,
 // the defaults must not add any, and the user has to know about those that are left out.

@@ -16,12 +16,17 @@ import (
 
 // namedCopy sends each host a file that its first stage makes, under a name from the host's parameters.
 type namedCopy struct {
-	Dir, Name string
-	Script    sh.Script
+	Dir      string
+	Name     string `hrun:"required"`
+	Script   sh.Script
+	Prepares bool // the hosts, before the build
 }
 
 func (r namedCopy) Build(p *recipes.Play) error {
 	a := &artifact{dir: r.Dir}
+	if r.Prepares {
+		p.Stage("prepare", recipes.Must(p.Inventory.Match("a")), adding(a.run("touch prepared")))
+	}
 	a.locally(p, "build", a.run(r.Script))
 	text, err := os.ReadFile(r.Dir + "/app-" + r.Name)
 	if err != nil {
@@ -50,6 +55,19 @@ func TestMissingFileOfEachVariantIsAwaited(t *testing.T) {
 		}
 		a.expectFile("out/a", "A")
 		a.expectFile("out/b", "B")
+	}
+}
+
+func TestParameterErrorPrecedesAnAwaitedFile(t *testing.T) {
+	t.Parallel()
+	for _, b := range []string{`b copy="{'name': 'b', 'prot': 1}"`, "b"} {
+		a := newArtifact(t, nil)
+		hosts := clientHosts(t, "control", `a copy="{'name': 'a'}"`, b)
+		r := namedCopy{Dir: a.dir, Script: "touch app-a app-b", Prepares: true}
+		_, err := runner.New(hosts, runner.Options{}).Apply(t.Context(), recipes.Bind("copy", r))
+		if err == nil || !a.lacks("prepared") {
+			t.Errorf("%s: a host was changed, or there is no error: %v", b, err)
+		}
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/runner/transport/local"
 )
 
@@ -65,5 +66,24 @@ func TestAnswersSayWhoIsOutsideTheLimit(t *testing.T) {
 	})
 	if got := l.read("b", "excluded"); err != nil || got != "a\n" {
 		t.Errorf("excluded: %q, want a; error: %v", got, err)
+	}
+}
+
+// envOfHost overwrites one map for each host.
+func envOfHost(p *recipes.Play) error {
+	env := map[string]string{}
+	return p.On("all", asRole(func(h *recipes.Host) {
+		env["HOST"] = h.Name
+		h.Do(command.Run{Name: "join", Script: "true", Environment: env})
+	}))
+}
+
+func TestOverwrittenMapOnlyCountsWithinTheLimit(t *testing.T) {
+	t.Parallel()
+	for limit, refused := range map[string]bool{"a": true, "b": false} {
+		_, err := runner.New(clientHosts(t, "a", "b"), runner.Options{Limit: limit}).Check(t.Context(), recipe(envOfHost))
+		if (err != nil) != refused {
+			t.Errorf("limit %s: %v", limit, err)
+		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -77,7 +78,7 @@ func TestDoRunsAGuardedScriptAtMostOnce(t *testing.T) {
 			applied, _ := l.succeeds(false, r)
 			l.expectText(strings.Join(strings.Fields(l.read("a", "log")), " "), c.log)
 			warnings := strings.Join(applied.warnings(), "")
-			if strings.Contains(warnings, "does not run again") != c.warns {
+			if strings.Contains(warnings, "does not run there") != c.warns {
 				t.Errorf("warnings: %q", warnings)
 			}
 		})
@@ -95,5 +96,42 @@ func TestPlanWithARepeatedScriptApplies(t *testing.T) {
 			h.Do(l.starting(), l.appending("a", "stop", sh.Cmd("rm", l.path("a", "service"))), l.starting())
 		}))
 		l.expectText(l.read("a", "log"), want)
+	}
+}
+
+func TestRepeatedScriptDoesNotFollowOneFromAfter(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a")
+	l.write("a", "service", "")
+	stop := l.appending("a", "stop", sh.Cmd("rm", l.path("a", "service")))
+	l.succeeds(false, everywhere(func(h *recipes.Host) {
+		h.Do(l.starting())
+		h.After(h.Task(stop), func(h *recipes.Host, _ recipes.Result) error {
+			h.Do(l.starting(), stop)
+			return nil
+		})
+		h.Do(l.starting())
+	}))
+	l.expectText(l.read("a", "log"), "stop\nstart\nstop\n")
+}
+
+func TestRepeatedGuardThatFailsOnlyWarns(t *testing.T) {
+	t.Parallel()
+	for _, removed := range []string{"build", "status"} {
+		l := newLab(t, "a")
+		l.write("a", "status", "")
+		start := l.starting()
+		start.Directory = l.path("a", "build")
+		start.Unless = sh.Cmd("test", "-e", l.path("a", "status")) + " || exit 2\n" + start.Unless
+		rec, _ := l.succeeds(false, everywhere(func(h *recipes.Host) {
+			h.Do(file.Directory{Path: start.Directory}, start)
+			h.Do(l.appending("a", "clean", sh.Cmd("rm", "-r", l.path("a", removed))))
+			h.Do(start, l.appending("a", "last", "true"))
+		}))
+		l.expectText(l.read("a", "log"), "start\nclean\nlast\n")
+		warnings := strings.Join(rec.warnings(), "")
+		if !strings.Contains(warnings, "command start cannot be tested again") {
+			t.Errorf("without %s: warnings: %q", removed, warnings)
+		}
 	}
 }

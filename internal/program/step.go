@@ -56,7 +56,7 @@ type Step struct {
 	// work that always runs, that is not done twice.
 	Repeat bool
 
-	Rerun Rerun // of such a step
+	RepeatsWork RepeatRule // says when a step with Repeat may do its work
 
 	Marker *Marker // of a Handler
 	Covers []*Step // of the marker of a rolling update: the steps around the work
@@ -225,12 +225,12 @@ type Answer struct {
 	Unasked, Excluded bool
 }
 
-// Rerun says when a step with [Step.Repeat] does its work if that is due. A script must not run twice.
-type Rerun uint8
+// RepeatRule says whether a step with [Step.Repeat] does its work if that is due. A script must not run twice.
+type RepeatRule uint8
 
-// The values of Rerun.
+// The values of RepeatRule.
 const (
-	RerunAlways  Rerun = iota // for a state
-	RerunIfFirst              // for a script: only if the earlier steps have had nothing to do
-	RerunNever                // for a script whose earlier steps the engine does not keep, as on a delegate or in a flow
+	WheneverDue RepeatRule = iota // for a state
+	IfNotYetRun                   // for a script
+	NeverHere                     // for a script whose earlier steps the engine does not keep, as on a delegate or in a flow
 )

@@ -16,6 +16,8 @@ type banner struct {
 	Port   int
 	Labels map[string]string
 	Cache  *struct{ Size, Age int }
+	Peers  []string
+	Alone  bool
 }
 
 func (r banner) WithDefaults() banner {
@@ -24,6 +26,10 @@ func (r banner) WithDefaults() banner {
 	}
 	if r.Labels != nil {
 		r.Labels["seen"] = "yes"
+	}
+	if len(r.Peers) == 0 {
+		r.Peers = []string{"self"}
+		r.Alone = true
 	}
 	if r.Cache == nil {
 		r.Cache = &struct{ Size, Age int }{1, 2}
@@ -58,9 +64,9 @@ func TestDefaultsOfARegisteredRecipe(t *testing.T) {
 		"with its defaults":    {cli.Of("banner", "", complete), "banner.team=ops", "team=ops port=8080", ""},
 		"a pointer":            {cli.Of("banner", "", &complete), "banner.team=ops", "team=ops port=8080", ""},
 		"a pointer, unchanged": {cli.Of("banner", "", &complete), "ansible_user=ann", "team= port=8080", ""},
-		"without":              {cli.Of("banner", "", banner{}), "banner.team=ops", "team=ops port=0", "port, cache"},
-		"with a map":           {cli.Of("banner", "", banner{Labels: map[string]string{}}), "banner.port=1", "port=1 labels=0", "cache"},
-		"set by the user":      {cli.Of("banner", "", banner{}), "banner.port=0 banner.cache.size=5", "port=0", ""},
+		"without":              {cli.Of("banner", "", banner{}), "banner.team=ops", "team=ops port=0", "port, cache, peers, alone"},
+		"with a map":           {cli.Of("banner", "", banner{Labels: map[string]string{}, Peers: []string{"b"}}), "banner.port=1", "port=1 labels=0", "cache"},
+		"set by the user":      {cli.Of("banner", "", banner{Peers: []string{"b"}}), "banner.port=0 banner.cache.size=5", "port=0", ""},
 		"built in":             {cli.Of("banner", "", balanced{}), "ansible_user=ann", "port=0", ""},
 	} {
 		var out strings.Builder
@@ -68,7 +74,7 @@ func TestDefaultsOfARegisteredRecipe(t *testing.T) {
 		program := cli.Program{Args: args, Stdout: &out, Stderr: &out, Recipes: []cli.Recipe{c.recipe}}
 		code := program.Run(t.Context())
 		_, warning, _ := strings.Cut(out.String(), "has a zero in ")
-		zeros, _, _ := strings.Cut(warning, ", which hrun keeps; for the default, pass the result of WithDefaults to cli.Of")
+		zeros, _, _ := strings.Cut(warning, ", which hrun keeps; unless Build or On applies the default, pass the result of WithDefaults to cli.Of")
 		if code != 0 || !strings.Contains(out.String(), c.want) || zeros != c.zeros {
 			t.Errorf("%s: exit code %d:\n%s", name, code, &out)
 		}

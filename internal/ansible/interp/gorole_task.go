@@ -84,8 +84,8 @@ func (c *call) doTyped(limits *program.Step, t tasks.Task, next ...tasks.Task) (
 		s.Delay = limits.Delay
 		s.Quiet = limits.Quiet
 		s.Repeat = limits.Repeat
-		if limits.Rerun != program.RerunAlways {
-			s.Rerun = program.RerunNever
+		if limits.RepeatsWork != program.WheneverDue {
+			s.RepeatsWork = program.NeverHere
 		}
 		if !to.login.Become.Enabled { // as in a recipe, its scripts have hrun's own umask and PATH
 			s.Login = nil

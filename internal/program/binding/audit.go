@@ -69,6 +69,11 @@ func variableNames(name string, recipe any, t reflect.Type) []string {
 	if !strings.Contains(name, ".") {
 		return []string{name, path.Base(t.PkgPath())}
 	}
+	return usualNames(t)
+}
+
+// usualNames returns the variables that are named after a type and after its package.
+func usualNames(t reflect.Type) []string {
 	ofType, _ := decode.FieldName(reflect.StructField{Name: t.Name()})
 	return []string{ofType, path.Base(t.PkgPath())}
 }
@@ -91,28 +96,25 @@ func (a *Audit) unbound(names []string, parameters []decode.Parameter) (found []
 		return names[i : i+1]
 	}
 	for _, name := range slices.Sorted(maps.Keys(unused)) {
-		if fills(unused[name], parameters) {
+		if a.fills(unused[name], parameters) {
 			found = append(found, name)
 		}
 	}
 	return found
 }
 
-// WarnOfMisspelled reports a variable that is not set, if the inventory has the recipe's parameters under a similar name.
+// WarnOfMisspelled reports a variable that is not set, if it resembles one that is, and that is named after the recipe's
+// type or package.
 func WarnOfMisspelled(inv *inventory.Inventory, variable string, recipe any, warn func(string)) {
-	if isSet(inv, variable) {
-		return
-	}
-	unused := inv.Unused()
-	near := inventory.Nearest(variable, unused.Names())
-	isInstance := strings.HasPrefix(near, variable+"_") || strings.HasPrefix(variable, near+"_")
-	if near != "" && !isInstance && fills(unused[near], decode.Parameters(copyOf(recipe), nil)) {
-		warn(warning.UnboundParameters.Labelf("the inventory sets %s, but the recipe is bound to %s, which is not set", near, variable))
+	usual := inventory.Nearest(variable, usualNames(copyOf(recipe).Type()))
+	isInstance := strings.HasPrefix(variable, usual)
+	if usual != "" && !isInstance && !isSet(inv, variable) && isSet(inv, usual) {
+		warn(warning.UnboundParameters.Labelf("the inventory sets %s, but the recipe is bound to %s, which is not set", usual, variable))
 	}
 }
 
 // fills reports whether a value is a mapping of nothing but parameters, of which one was not set.
-func fills(v inventory.Value, parameters []decode.Parameter) (fills bool) {
+func (a *Audit) fills(v inventory.Value, parameters []decode.Parameter) (fills bool) {
 	var mapping map[string]any
 	text, _ := json.Marshal(v)
 	_ = json.Unmarshal(text, &mapping) // any other value has no keys

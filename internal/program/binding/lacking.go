@@ -33,7 +33,7 @@ func remedy(t reflect.Type, advice string) string {
 	if !hasDefaults(t) {
 		advice = fmt.Sprintf("add the method func (%s) WithDefaults() %[1]s", t.Name())
 	}
-	return "which hrun keeps; for the default, " + advice
+	return "which hrun keeps; unless Build or On applies the default, " + advice
 }
 
 // lackingDefaults returns the zero parameters that have a default, unless the inventory has set them to zero.
@@ -69,9 +69,7 @@ func declaredDefaults(recipe any) []decode.Parameter {
 		return nil
 	}
 	for _, f := range fieldsOf(made, "") {
-		if isReference(f.value) { // the method could write to what the run uses
-			f.value.SetZero()
-		}
+		f.value.Set(f.detached()) // the method could write to what the run uses
 	}
 	results := method.Call(nil)
 	if len(results) > 0 && reflect.Indirect(results[0]).Kind() == reflect.Struct {
@@ -81,4 +79,24 @@ func declaredDefaults(recipe any) []decode.Parameter {
 		return nil
 	}
 	return slices.DeleteFunc(decode.Parameters(made, nil), func(p decode.Parameter) bool { return p.Derived })
+}
+
+// detached returns the field's value with its own map, slice or struct. A pointer that is no parameter may be to
+// anything, so it is kept.
+func (f field) detached() reflect.Value {
+	v := f.value
+	switch kind := v.Kind(); {
+	case v.IsZero():
+	case kind == reflect.Slice:
+		return reflect.AppendSlice(reflect.MakeSlice(v.Type(), 0, v.Len()), v)
+	case kind == reflect.Map:
+		own := reflect.MakeMap(v.Type())
+		for key, value := range v.Seq2() {
+			own.SetMapIndex(key, value)
+		}
+		return own
+	case kind == reflect.Pointer && f.key != "":
+		return copyOf(v.Interface()).Addr().Convert(v.Type())
+	}
+	return v
 }

@@ -6,11 +6,11 @@
 package reuse
 
 import (
-	"errors"
 	"fmt"
 	"reflect"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -27,13 +27,19 @@ type use struct {
 	caller program.Caller
 }
 
-// Add notes the fields of a task. It fails if an earlier task shares one of them, and has lost a value since.
-func (t Tracker) Add(task fmt.Stringer, caller program.Caller) error {
+// Overwrite is a field whose earlier task has lost a value.
+type Overwrite struct {
+	Field   string
+	Earlier program.Caller
+}
+
+// Add returns the fields that a task shares with an earlier one, and that were overwritten since. If the task runs,
+// it also notes them.
+func (t Tracker) Add(task fmt.Stringer, caller program.Caller, runs bool) (found []Overwrite) {
 	v := reflect.ValueOf(task)
 	if v.Kind() != reflect.Struct {
 		return nil
 	}
-	var errs []error
 	for i := range v.NumField() {
 		field := v.Field(i)
 		if !isTracked(field) {
@@ -41,12 +47,14 @@ func (t Tracker) Add(task fmt.Stringer, caller program.Caller) error {
 		}
 		earlier, isShared := t[field.Pointer()]
 		if isShared && earlier.isOverwritten() {
-			errs = append(errs, fmt.Errorf("%s shares its %s with the task from %s, which would get the new values too; give each task its own copy",
-				task, v.Type().Field(i).Name, earlier.caller.Short()))
+			found = append(found, Overwrite{v.Type().Field(i).Name, earlier.caller})
+			delete(t, field.Pointer())
 		}
-		t[field.Pointer()] = useOf(field, caller)
+		if runs {
+			t[field.Pointer()] = useOf(field, caller)
+		}
 	}
-	return errors.Join(errs...)
+	return found
 }
 
 func isTracked(field reflect.Value) bool {
@@ -88,9 +96,16 @@ func (u use) isOverwritten() bool {
 	now := useOf(u.field, u.caller)
 	for key, was := range u.byKey {
 		value, exists := now.byKey[key]
-		if !exists || !strings.HasPrefix(value, was) {
+		if !exists || !extends(value, was) {
 			return true
 		}
 	}
 	return !slices.Equal(u.values, now.values)
+}
+
+// extends reports whether a value still has all words of an earlier one, as when a directory is added to PATH.
+func extends(now, was string) bool {
+	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
+	words := func(text string) string { return " " + strings.Join(strings.FieldsFunc(text, isSeparator), " ") + " " }
+	return was == "" || strings.Contains(now, was) && strings.Contains(words(now), words(was))
 }

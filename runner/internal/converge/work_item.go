@@ -57,6 +57,7 @@ type item struct {
 	applied  time.Duration   // the time of the apply scripts of all tries
 	lastErr  error           // the error of the last failed try
 	started  *plan           // the first change that was started and did not complete
+	wasSent  bool            // a chain has had its change, which may have run even if no result has arrived
 	rebooted bool            // its change has rebooted the host
 	output   *session.Result // the result of its last apply script, if that failed or always runs
 

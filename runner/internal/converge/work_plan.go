@@ -54,9 +54,9 @@ func (it *item) planTask() plan {
 		return it.planFrom(output)
 	}
 	if it.seen.Err != nil {
-		return plan{item: it, err: it.seen.Err}
+		return plan{item: it, err: it.seen.Err}.withoutSecondRun()
 	}
-	return it.planFrom(it.seen.Stdout)
+	return it.planFrom(it.seen.Stdout).withoutSecondRun()
 }
 
 func (it *item) planFrom(output string) (p plan) {
@@ -74,11 +74,8 @@ func (it *item) planFrom(output string) (p plan) {
 		p.err = &tasks.FinalError{Err: errors.New("rebooting a chroot would reboot the control node")}
 		return p
 	}
-	if it.host.fleet.cfg.DriftOnly && onlyRefreshes(p.change) {
+	if it.host.fleet.cfg.DriftOnly && onlyRefreshes(p.change) || it.step.Repeat && p.change.Always {
 		p.change = tasks.Change{Found: p.change.Found}
-	}
-	if it.step.Repeat {
-		p.change = it.withoutSecondRun(p.change)
 	}
 	if p.change.Tentative == "" && it.changingSource != "" {
 		p.change.Tentative = "it was built from the output of " + it.changingSource

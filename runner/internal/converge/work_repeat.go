@@ -5,40 +5,47 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// withoutSecondRun takes the change of a step with [program.Step.Repeat], and drops the work that must not be done twice.
-func (it *item) withoutSecondRun(c tasks.Change) tasks.Change {
-	none := tasks.Change{Found: c.Found}
-	switch {
-	case c.Always:
-		return none
-	case c.Empty() || it.mayRerun():
-		return c
-	case !it.host.fleet.cfg.Check: // in a check, the first step has not done its work
-		none.Warning = warning.DroppedScript.Labelf("%s is due again after the tasks that follow it, but does not run again; to let it, use Task instead of Do", it.task)
+// withoutSecondRun keeps a step that repeats a script from running it twice, and from failing: the tasks between
+// the two may well have removed what only the script needed.
+func (p plan) withoutSecondRun() plan {
+	it := p.item
+	rule := it.step.RepeatsWork
+	if rule == program.WheneverDue || p.inSync() || it.wasSent {
+		return p
 	}
-	return none
+	if rule == program.IfNotYetRun && p.err == nil && !it.mayHaveRun() {
+		return p
+	}
+	held := plan{item: it, from: p.from}
+	switch {
+	case it.host.fleet.cfg.Check: // the first step has not done its work
+	case p.err != nil:
+		held.change = warnOnly("%s cannot be tested again after the tasks that follow it: %v", it.task, fault.WithoutHost(p.err))
+	default:
+		held.change = warnOnly("%s is due after the tasks that follow it, but does not run there; to let it, use Task instead of Do", it.task)
+	}
+	return held
 }
 
-func (it *item) mayRerun() bool {
-	if it.step.Rerun != program.RerunIfFirst {
-		return it.step.Rerun == program.RerunAlways
-	}
-	for _, earlier := range slices.Backward(it.host.items[:it.id]) {
+func warnOnly(format string, args ...any) tasks.Change {
+	return tasks.Change{Warning: warning.DroppedScript.Labelf(format, args...)}
+}
+
+// mayHaveRun reports whether another step of the stage with the item's name has had work, or may yet have. Later
+// repeats will ask for themselves.
+func (it *item) mayHaveRun() bool {
+	return slices.ContainsFunc(it.host.items, func(other *item) bool {
 		switch {
-		case earlier.owner != it.owner || earlier.step.Title != it.step.Title:
-		case !earlier.wasIdle():
+		case other == it || other.owner != it.owner || other.stage != it.stage || other.step.Title != it.step.Title:
 			return false
-		case !earlier.step.Repeat:
+		case other.wasSent || other.restored || other.differs:
 			return true
 		}
-	}
-	return false
-}
-
-// wasIdle reports whether the item has ended without any work, even such as does not count as a change.
-func (it *item) wasIdle() bool {
-	return it.reported && !it.differs && !it.result.Changed && it.result.Err == nil && it.applied == 0
+		isLaterRepeat := other.step.Repeat && other.id > it.id
+		return !other.reported && !isLaterRepeat
+	})
 }
