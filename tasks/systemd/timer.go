@@ -15,7 +15,8 @@ import (
 
 // Timer runs a command on a schedule. It writes the timer and service files, and
 // starts the timer. Runs never overlap. Schedule changes take effect
-// immediately, without a restart.
+// immediately. If the timer has no runs left and gets OnCalendar or Every, it
+// is restarted, which also repeats the run for OnBoot.
 //
 // OnCalendar or OnBoot is required. They can be combined with each other and
 // with Every.
@@ -25,7 +26,8 @@ type Timer struct {
 
 	// Command is an absolute path with arguments, as in ExecStart= in
 	// systemd.service(5). No shell is involved, and "%" and "$" must be
-	// doubled. Empty means that NAME.service already exists.
+	// doubled. Empty means that NAME.service already exists. Otherwise that
+	// must not be the unit of a shipped service.
 	Command string
 	User    string // user to run as; empty means root
 
@@ -101,22 +103,29 @@ func (t Timer) Tasks() ([]tasks.Task, error) {
 }
 
 func (t Timer) parts() part.Sequence {
-	unitFile := func(name, body string) part.Sequence {
+	unitFile := func(name, body string, role timerFile) part.Sequence {
 		if t.Absent {
-			return part.Sequence{{Task: UnitFile{Name: name, Absent: true}, File: name}}
+			return part.Sequence{{Task: UnitFile{Name: name, Absent: true, ofTimer: role}, File: name}}
 		}
-		return part.Sequence{{Task: UnitFile{Name: name, Body: body, Unverified: t.Unverified}, File: name}}
+		return part.Sequence{{Task: UnitFile{Name: name, Body: body, Unverified: t.Unverified, ofTimer: role}, File: name}}
 	}
 	name := t.Name + ".timer"
-	timer := unitFile(name, t.timer())
+	timer := unitFile(name, t.timer(), t.scheduleFile())
 	var service part.Sequence
 	if t.Command != "" {
-		service = unitFile(t.Name+".service", t.service())
+		service = unitFile(t.Name+".service", t.service(), commandFile)
 	}
 	if t.Absent {
 		return slices.Concat(part.Sequence{{Task: Off(name)}}, timer, service)
 	}
 	return slices.Concat(service, timer, part.Sequence{{Task: Running(name), Expected: part.NewUnit}})
+}
+
+func (t Timer) scheduleFile() timerFile {
+	if t.Absent || len(t.OnCalendar) == 0 && t.Every == 0 {
+		return plainFile // a restart would only repeat the run after the boot
+	}
+	return recurringFile
 }
 
 func (t Timer) description() string {

@@ -33,7 +33,8 @@ type UnitFile struct {
 	// the unit, so put [Off] before it.
 	Absent bool
 
-	directory string // empty means /etc/systemd/system
+	directory string    // empty means /etc/systemd/system
+	ofTimer   timerFile `definition:"-"`
 }
 
 var (
@@ -76,13 +77,17 @@ func (f UnitFile) Probe() sh.Script {
 	if f.Absent {
 		at = "" // any remaining unit file is fine
 	}
-	return sh.Lines(sh.Group(look(f.Name, at, false)), sh.Group(f.file().Probe()))
+	return f.lookAsTimerFile() + sh.Lines(sh.Group(look(f.Name, at, false)), sh.Group(f.file().Probe()))
 }
 
 // Plan compares the file and reloads systemd if needed.
 func (f UnitFile) Plan(got string) (c tasks.Change, err error) {
 	if err := f.Validate(); err != nil {
 		return c, err
+	}
+	finding, got := cutTimerFinding(got)
+	if finding == shipped {
+		return c, &tasks.FinalError{Err: fmt.Errorf("%s is the unit of a shipped service; give the timer another Name", f.Name)}
 	}
 	stale, rest, err := reread(got)
 	if err != nil {
@@ -92,7 +97,11 @@ func (f UnitFile) Plan(got string) (c tasks.Change, err error) {
 		return c, err
 	}
 	writable.Need(&c, f.path())
+	missesSchedule := finding == outdated || finding == elapsed && !c.Empty()
 	reload(&c, stale)
+	if missesSchedule {
+		c.Differ("state", "elapsed", "restarted", restartTimer(f.Name))
+	}
 	return c, nil
 }
 

@@ -9,6 +9,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
+// ShippedHeader is the line that tells the unit of a shipped release from any other, so it must never change.
+const ShippedHeader = "# The unit of a release. Written by hrun; changes are lost."
+
 // Correct returns a script that replaces UnitFileState among the properties in $s with the state on disk.
 // It asks systemctl unless $on_disk has that. A unit whose file or mask is gone counts as disabled.
 // It resets IFS and the option -f.
