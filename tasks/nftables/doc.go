@@ -6,7 +6,8 @@
 // writes them to /etc/nftables-hrun-FAMILY-NAME.nft, which a systemd unit of the
 // same name loads before the network starts. So name interfaces with iifname and
 // oifname, which need not exist yet. Without systemd, write [Table.Text] to a
-// file that the host loads.
+// file that the host loads. If you drop Persistent, those files stay, and the task
+// warns while they have other rules. Absent with Persistent removes them.
 //
 // The task does not enable nftables.service, which flushes all tables, including
 // those of other programs. A drop-in loads the table again if that service is

@@ -10,7 +10,8 @@ import (
 
 // Probe prints a status word, the desired rules prefixed with "+", and the live
 // table prefixed with "=". A "!firewalld" line means that firewalld has rules
-// too. The status is one of
+// too, and a first line "!other at boot" that a boot would load others. The
+// status is one of
 //
 //	same       the text and the listing match the record
 //	none       nft is not installed
@@ -26,7 +27,7 @@ func (t Table) Probe() sh.Script {
 	if !t.Absent {
 		noted, wanted = t.probeNoted(), t.probeWanted()
 	}
-	return `command -v nft >/dev/null || { echo none; exit 0; }
+	return t.probeSaved() + `command -v nft >/dev/null || { echo none; exit 0; }
 nl='
 '
 t=$(nft list tables) || exit
@@ -104,9 +105,11 @@ type state struct {
 	verdict      string
 	wanted, live string // without dynamic set elements
 	firewalld    bool   // firewalld has rules too
+	otherAtBoot  bool
 }
 
 func (t Table) parse(got string) (s state, err error) {
+	got, s.otherAtBoot = strings.CutPrefix(got, otherAtBoot)
 	head, rest, _ := strings.Cut(got, "\n")
 	var wanted, live strings.Builder
 	rest, s.firewalld = strings.CutSuffix(rest, "!firewalld\n")

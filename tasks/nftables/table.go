@@ -40,7 +40,8 @@ type Table struct {
 	// With Absent, it removes the files that do so.
 	Persistent bool
 
-	state string // overrides $hrun_state if set
+	state   string // overrides $hrun_state if set
+	isSaved bool   `definition:"-"` // it is part of a Persistent table
 }
 
 var (
@@ -148,6 +149,9 @@ func (t Table) Plan(got string) (c tasks.Change, err error) {
 	}
 	if s.firewalld && !t.Absent {
 		c.Warning = warning.FirewalldConflict.Label("firewalld has rules on this host, too: it may still reject what " + t.table() + " accepts; allow that traffic with firewall-cmd, or stop firewalld")
+	}
+	if s.otherAtBoot {
+		c.Warning = warning.Join(c.Warning, warning.RulesAtBoot.Labelf("the next boot loads other rules for %s from %s; to change or remove those, set Persistent", t.table(), t.savedPath()))
 	}
 	const absent = "absent"
 	was := absent

@@ -83,6 +83,7 @@ const (
 	PlaybookCheck        Name = "playbook-check"
 	PlaybookTask         Name = "playbook-task"
 	RepositoryEnabled    Name = "repository-enabled"
+	RulesAtBoot          Name = "rules-at-boot"
 	RuntimeChange        Name = "runtime-change"
 	SecretPlaceholder    Name = "secret-placeholder"
 	ServiceInterruption  Name = "service-interruption"
@@ -122,7 +123,7 @@ func Names() []Name {
 		IgnoredGoRole, IgnoredInventory, IgnoredPlugin, IgnoredSetting, InventoryProgram, IrreversibleChange,
 		Leftover, LeftoverHandler, LeftoverKept, LinkDown, LocalFile, LockHeld, MaintenanceMode, MissingHandler, MissingValue, MixedVersions, MoveRolledBack, NameResolution, NoCrashTest,
 		NoMatch, NoStandby, OtherSystem, OutsideLimit, OverwrittenField, OverwrittenFile, PackageLists, PackagesInstalling, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
-		RepositoryEnabled, RuntimeChange, SecretPlaceholder, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,
+		RepositoryEnabled, RulesAtBoot, RuntimeChange, SecretPlaceholder, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,
 		SysctlAtBoot, UnboundParameters, UncheckedDaemon, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnprotectedLogin, UnprotectedReboot, UnreachableAccount, UnreachedTask,
 		UnreviewedChange, UnselectedResult, UntestedAnsible, UnusedAcceptance, UnusedCASetting, UnusedVariable, UnwritableState, VarsPlugin, VaryingTask, WorkerLost,
 	}

@@ -1,3 +1,4 @@
+if [ -f /etc/nftables-hrun-inet-filter.nft ] && [ "$(sha256sum </etc/nftables-hrun-inet-filter.nft)" != 'e34c853ca54a670ec24e3f7e867e2e8aa2c043fc57a539058ae6c155180c6151  -' ]; then echo '!other at boot'; fi
 command -v nft >/dev/null || { echo none; exit 0; }
 nl='
 '

@@ -1,3 +1,4 @@
+if [ -f /etc/nftables-hrun-inet-filter.nft ] && [ "$(sha256sum </etc/nftables-hrun-inet-filter.nft)" != '5ff522f63fe3be501a4b419178f8a027e8d317f55d06b7640079356ed54f2041  -' ]; then echo '!other at boot'; fi
 command -v nft >/dev/null || { echo none; exit 0; }
 nl='
 '
