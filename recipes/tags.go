@@ -16,12 +16,18 @@ const (
 )
 
 // Tagged returns a role that adds the tags to all tasks of r.
-func Tagged(r Role, tags ...string) Role {
-	return RoleFunc(func(h *Host) error {
-		h.AddError(checkTags(tags))
-		defer h.tag(tags)()
-		return r.On(h)
-	})
+func Tagged(r Role, tags ...string) Role { return RoleFunc(taggedRole{r, tags}.on) }
+
+// taggedRole replaces a closure, which would count as the user's code wherever [Tagged] is inlined.
+type taggedRole struct {
+	role Role
+	tags []string
+}
+
+func (t taggedRole) on(h *Host) error {
+	h.AddError(checkTags(t.tags))
+	defer h.tag(t.tags)()
+	return t.role.On(h)
 }
 
 // tag applies the tags to everything that is added until leave is called.

@@ -6,6 +6,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
@@ -19,7 +20,7 @@ import (
 func (s Service) flushOthers(h *recipes.Host) {
 	var own, others []*recipes.Handler
 	for _, hd := range h.Handlers {
-		if s.owns(hd) {
+		if s.owns(hd.Action) {
 			own = append(own, hd)
 		} else {
 			others = append(others, hd)
@@ -33,16 +34,16 @@ func (s Service) flushOthers(h *recipes.Host) {
 	}
 }
 
-// owns reports whether a handler restarts or reloads the service, or is a script that names it.
-func (s Service) owns(hd *recipes.Handler) bool {
-	_, action := program.UserOf(hd.Action)
+// owns reports whether the action of a handler restarts or reloads the service, or is a script that names it.
+func (s Service) owns(do tasks.Action) bool {
+	_, action := program.UserOf(do)
 	script, isScript := action.(command.Action)
-	return s.restartedBy(hd) || isScript && slices.Contains(word().FindAllString(script.Directory+" "+string(script.Script), -1), s.Name)
+	return s.restartedBy(do) || isScript && slices.Contains(word().FindAllString(script.Directory+" "+string(script.Script), -1), s.Name)
 }
 
-// restartedBy reports whether a handler restarts or reloads the service.
-func (s Service) restartedBy(hd *recipes.Handler) bool {
-	_, action := program.UserOf(hd.Action)
+// restartedBy reports whether the action of a handler restarts or reloads the service.
+func (s Service) restartedBy(do tasks.Action) bool {
+	_, action := program.UserOf(do)
 	switch action {
 	case systemd.Restart(s.Name), systemd.Restart(s.unitName()), systemd.Reload(s.Name), systemd.Reload(s.unitName()):
 		return true

@@ -3,8 +3,10 @@ package ship
 import (
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/condition"
 	"github.com/hrun-dev/hrun/tasks/expect"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -24,7 +26,11 @@ type rollout struct {
 
 func (r rollout) add(h *recipes.Host, installation []tasks.Task) {
 	history := r.found.historyWith(r.to.name, r.Keep)
-	h.Task(r.guard(history))
+	guard := r.guard(history)
+	h.Task(guard)
+	if r.found.unfinished { // a restart would start a release that only these tasks check and take back
+		program.TieHandlers(program.PlayOf(h).Context(), h, program.HandlerTie{Task: guard.String(), Covers: r.owns})
+	}
 	if r.found.otherSecrets {
 		h.Task(r.concealReleases(h.Host))
 	}
@@ -45,6 +51,9 @@ func (r rollout) add(h *recipes.Host, installation []tasks.Task) {
 	case healthy[0].name != r.to.name:
 		h.Try(r.activate).Rollback(r.revert)
 	default: // it has been healthy here, so an older release is no remedy
+		if r.found.otherProcess && !r.found.unfinished { // no file will change
+			h.Task(command.Run{Name: "replace the process of another release of " + r.Name, Script: "true"}).Notify(r.restart(h))
+		}
 		h.AddError(r.activate(h))
 	}
 
@@ -90,7 +99,7 @@ func (r rollout) withdraw(h *recipes.Host) error {
 	h.Task(systemd.UnitFile{Name: r.unitName(), Absent: true})
 	h.Task(file.Absent{Path: r.currentLink()})
 	for _, hd := range h.Handlers {
-		if r.restartedBy(hd) { // a script stays pending, since the next release may need its work
+		if r.restartedBy(hd.Action) { // a script stays pending, since the next release may need its work
 			h.Task(dropped{Handler: hd.Name})
 		}
 	}

@@ -26,7 +26,7 @@ func (r rollout) concealSecretFiles(h *recipes.Host) {
 	tagSets := [][]string{h.Work[len(h.Work)-1].Tags()} // a run may select either the service or a file
 	for _, w := range h.Work {
 		written, isSecret := w.Task.(file.Secret)
-		if isSecret && slices.ContainsFunc(w.Notify, r.owns) {
+		if isSecret && slices.ContainsFunc(w.Notify, func(hd *recipes.Handler) bool { return r.owns(hd.Action) }) {
 			patterns = append(patterns, sh.Quote(written.Path))
 			tagSets = append(tagSets, w.Tags())
 		}

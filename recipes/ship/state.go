@@ -27,6 +27,8 @@ type state struct {
 	history     string    // the text of that file
 
 	otherSecrets bool // a release has secrets that are not the service's
+	unfinished   bool // the installed unit is not that of the latest healthy release
+	otherProcess bool // the process is not that of the installed unit
 	credentials  bool // the unit of a release has LoadCredential= or a similar setting
 }
 
@@ -56,7 +58,7 @@ func (s Service) probe() sh.Script {
 echo "machine $(uname -m)"
 command -v curl >/dev/null || echo no-curl
 ` + s.findConflicts() + s.readHistory() + `[ -z "$history" ] || printf '%s\n' "$history" | sed 's/^/history /' || exit
-set +f
+` + s.findUnfinished() + `set +f
 for d in ` + sh.Word(s.releasesDir()) + `/*; do
 	case ${d##*/} in *[!0-9a-f-]*) continue ;; esac
 	echo "release ${d##*/}"
@@ -64,6 +66,22 @@ for d in ` + sh.Word(s.releasesDir()) + `/*; do
 	if [ -f "$d` + secretsFile + `" ]; then echo secrets; fi
 	if [ -f "$d` + unitFile + `" ]; then sed 's/^/unit /' "$d` + unitFile + `" && echo || exit; fi
 done`
+}
+
+// findUnfinished compares the installed unit with the history, which must be in $history, and with the process.
+func (s Service) findUnfinished() sh.Script {
+	releases := sh.Word(s.releasesDir())
+	return `installed=` + sh.Word("/etc/systemd/system/"+s.unitName()) + `
+if [ -f "$installed" ]; then
+	latest=` + releases + `/$(printf '%s\n' "$history" | sed -n 2p)` + unitFile + `
+	[ -f "$latest" ] && [ "$(cat "$latest")" = "$(cat "$installed")" ] || echo unfinished
+	cwd=$(readlink "/proc/$(systemctl show --value -p MainPID ` + sh.Word(s.unitName()) + `)/cwd")
+	case $cwd in ` + releases + `/*)
+		running=${cwd#` + releases + `/}
+		grep -qF "/releases/${running%%/*}/" "$installed" || echo other-process ;;
+	esac
+fi
+`
 }
 
 // readHistory sets $history.
@@ -92,6 +110,10 @@ func (s Service) parse(printed string) (found state, err error) {
 			found.machine = value
 		case "no-curl":
 			found.lacksCurl = true
+		case "unfinished":
+			found.unfinished = true
+		case "other-process":
+			found.otherProcess = true
 		case "conflict":
 			return found, errors.New(value)
 		case "history":

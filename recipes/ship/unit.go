@@ -5,10 +5,11 @@ import (
 	"fmt"
 	"path"
 	"strings"
+
+	"github.com/hrun-dev/hrun/internal/script/unitfiles"
 )
 
-// unitHeader tells the unit of a release from any other, so it must never change.
-const unitHeader = "# The unit of a release. Written by hrun; changes are lost."
+const unitHeader = unitfiles.ShippedHeader
 
 // hardening has only settings that systemd 239 knows, and that suit runtimes with a JIT compiler.
 const hardening = `CapabilityBoundingSet=

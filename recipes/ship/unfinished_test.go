@@ -1,0 +1,89 @@
+package ship
+
+import (
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/recipestest"
+	"github.com/hrun-dev/hrun/tasks/command"
+)
+
+func TestSurveyComparesTheInstalledUnit(t *testing.T) {
+	s := app(asItIs)
+	for _, c := range []struct{ installed, latest, running, want string }{
+		{"", "", "", ""},
+		{"a-1", "a-1", "a-1", ""},
+		{"a-1", "a-1", "", ""},
+		{"a-1", "", "", "unfinished"},
+		{"b-1", "a-1", "b-1", "unfinished"},
+		{"b-1", "a-1", "a-1", "unfinished other-process"},
+		{"a-1", "a-1", "a-10", "other-process"},
+	} {
+		files := fstest.MapFS{}
+		if c.installed != "" {
+			files["etc/systemd/system/app.service"] = &fstest.MapFile{Data: []byte(s.unit(c.installed))}
+		}
+		if c.latest != "" {
+			files["opt/app/healthy"] = &fstest.MapFile{Data: []byte(historyText([]string{c.latest}))}
+			files["opt/app/releases/"+c.latest+unitFile] = &fstest.MapFile{Data: []byte(s.unit(c.latest))}
+		}
+		stubs := `systemctl() { echo 1; }; readlink() { [ -z "$RUNNING" ] || echo "opt/app/releases/$RUNNING/files"; }` + "\n"
+		script := strings.NewReplacer("/etc/", "etc/", "/opt/", "opt/").Replace(string(s.readHistory() + s.findUnfinished()))
+		probe := exec.CommandContext(t.Context(), "sh", "-c", stubs+script)
+		probe.Dir = directory(t, files)
+		probe.Env = append(os.Environ(), "RUNNING="+c.running)
+		got, err := probe.CombinedOutput()
+		if err != nil || strings.Join(strings.Fields(string(got)), " ") != c.want {
+			t.Errorf("%+v: printed %q: %v", c, got, err)
+		}
+	}
+}
+
+func TestUnfinishedReleaseIsOnlyStartedByItsOwnTasks(t *testing.T) {
+	for _, c := range []struct {
+		survey, tag string
+		restarts    bool
+	}{
+		{"unfinished\n", "front", true},
+		{"unfinished\n", "back", false},
+		{"unfinished\n", "conf", false},
+		{"", "conf", true},
+	} {
+		known := recipes.Facts{}
+		known.Add("a", "shipped releases of front", "machine x86_64\n"+healthyOnes("0a-1")+c.survey)
+		known.Add("a", "shipped releases of back", "machine x86_64\n")
+		both := recipe(func(p *recipes.Play) error {
+			return p.On("web", recipes.Tagged(configured("front"), "conf"), recipes.Tagged(named("front"), "front"), recipes.Tagged(named("back"), "back"))
+		})
+		play, err := recipes.Filter{Tags: []string{c.tag}}.Build(t.Context(), known, recipestest.Inventory(t, "[web]\na\n"), nil, both)
+		if err != nil {
+			t.Fatal(err)
+		}
+		h := play.Stages[0].Hosts[0]
+		isDeclared := slices.ContainsFunc(h.Handlers, func(hd *recipes.Handler) bool { return hd.Name == "restart front" })
+		isFlushed := slices.ContainsFunc(h.Work, func(w recipes.Work) bool { return runsHandler(w, &recipes.Handler{Name: "restart front"}) })
+		if isDeclared != c.restarts || isFlushed != c.restarts {
+			t.Errorf("%+v: declared: %v, flushed: %v", c, isDeclared, isFlushed)
+		}
+	}
+}
+
+func TestProcessOfAnotherReleaseIsReplaced(t *testing.T) {
+	s := app(asItIs)
+	current := healthyOnes(nameOn(t, "", s)) + "same\n"
+	for survey, want := range map[string]int{"": 0, "other-process\n": 1} {
+		h := recipes.Must(hostWith(current+survey, s))
+		restarts := slices.DeleteFunc(h.Work, func(w recipes.Work) bool {
+			_, always := w.Task.(command.Run)
+			return !always || len(w.Notify) == 0
+		})
+		if len(restarts) != want {
+			t.Errorf("%q: %d tasks always restart the service", survey, len(restarts))
+		}
+	}
+}
