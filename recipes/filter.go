@@ -113,6 +113,7 @@ func (f Filter) trim(p *Play) {
 	}
 	p.asked.needs = slices.DeleteFunc(p.asked.needs, func(n Need) bool { return !n.All && !kept[n.Host.Name] })
 	p.warnOfSkippedBuilds(builds)
+	p.holdBackTiedHandlers()
 }
 
 // trimStage removes what is not selected, and the hosts that have nothing left. A rolling
@@ -136,29 +137,11 @@ func (f Filter) trimStage(s *Stage, incomplete map[string]bool) {
 	}
 	runs := func(r *Rolling) bool { return r != nil && updates[r.Name] }
 	s.Hosts = slices.DeleteFunc(s.Hosts, func(h *Host) bool {
-		untied := h.handlersWithoutTheirTask()
-		unwanted := func(hd *Handler) bool {
-			return untied[hd] || hd != nil && !wanted[hd] && !runs(hd.Rolling) && !runs(h.Rolling)
-		}
+		unwanted := func(hd *Handler) bool { return hd != nil && !wanted[hd] && !runs(hd.Rolling) && !runs(h.Rolling) }
 		h.Handlers = slices.DeleteFunc(h.Handlers, unwanted)
 		h.Work = slices.DeleteFunc(h.Work, func(w Work) bool { return unwanted(flushed(w)) })
 		return !selected[h] && len(h.Handlers) == 0 && !runs(h.Rolling) && !incomplete[h.Name]
 	})
-}
-
-// handlersWithoutTheirTask returns those that must not run, since the task of their [program.HandlerTie] is gone.
-func (h *Host) handlersWithoutTheirTask() map[*Handler]bool {
-	found := map[*Handler]bool{}
-	if h.play == nil {
-		return found
-	}
-	for _, tie := range program.HandlerTies(h.play.Context(), h) {
-		hasTask := slices.ContainsFunc(h.Work, func(w Work) bool { return w.Task.String() == tie.Task })
-		for _, hd := range h.Handlers {
-			found[hd] = found[hd] || !hasTask && tie.Covers(hd.Action)
-		}
-	}
-	return found
 }
 
 // trimTasks removes the tasks that are not selected, and returns the handlers of the

@@ -2,7 +2,7 @@ package recipes
 
 import "slices"
 
-// addCommonStart follows variants of which one lacks a local file. It adds the stages with which they all begin, since
+// addCommonStart handles the case that a variant lacks a local file. It adds the stages with which all variants begin, since
 // one of those may make the file; see [Play.awaitLocalFile]. It returns any other error that rules out the play.
 func (all builds) addCommonStart(each []*built) error {
 	var started []*built
@@ -21,6 +21,7 @@ func (all builds) addCommonStart(each []*built) error {
 	common := commonLength(started)
 	for _, b := range used {
 		b.stages = b.stages[:common]
+		all.play.AddError(b.faults.ErrorOrNil())
 	}
 	stages, _ := all.merge(used) // if they cannot be joined, the missing file is the error
 

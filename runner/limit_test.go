@@ -9,8 +9,8 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
-	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/runner/transport/local"
+	"github.com/hrun-dev/hrun/tasks/command"
 )
 
 func TestHostsOutsideTheLimitAreOnlyQueried(t *testing.T) {

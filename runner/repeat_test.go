@@ -135,3 +135,13 @@ func TestRepeatedGuardThatFailsOnlyWarns(t *testing.T) {
 		}
 	}
 }
+
+func TestScriptThatAnEarlierTaskMakesNeedlessRunsAtItsRepeat(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a")
+	service := l.path("a", "service")
+	l.succeeds(false, everywhere(func(h *recipes.Host) {
+		h.Do(file.Content{Path: service}, l.starting(), l.appending("a", "stop", sh.Cmd("rm", service)), l.starting())
+	}))
+	l.expectText(l.read("a", "log"), "stop\nstart\n")
+}

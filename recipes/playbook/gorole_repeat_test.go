@@ -27,7 +27,7 @@ func TestGoRoleRunsARepeatedScriptOnce(t *testing.T) {
 	l.apply(l.play("\nroles: [app]"))
 	l.expect(l.read("a/log"), "always start stop")
 	warnings := strings.Join(l.warnings(), "")
-	if !strings.Contains(warnings, "command start is due after") {
+	if !strings.Contains(warnings, "command start is due at a later call") {
 		t.Errorf("warnings: %q", warnings)
 	}
 }

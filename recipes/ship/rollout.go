@@ -29,7 +29,8 @@ func (r rollout) add(h *recipes.Host, installation []tasks.Task) {
 	guard := r.guard(history)
 	h.Task(guard)
 	if r.found.unfinished { // a restart would start a release that only these tasks check and take back
-		program.TieHandlers(program.PlayOf(h).Context(), h, program.HandlerTie{Task: guard.String(), Covers: r.owns})
+		tie := program.HandlerTie{Host: h.Name, Task: guard.String(), Covers: r.owns, Why: "a release of " + r.Name + " is unfinished, and this run leaves it out"}
+		program.TieHandlers(program.PlayOf(h).Context(), tie)
 	}
 	if r.found.otherSecrets {
 		h.Task(r.concealReleases(h.Host))

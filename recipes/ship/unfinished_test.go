@@ -87,3 +87,23 @@ func TestProcessOfAnotherReleaseIsReplaced(t *testing.T) {
 		}
 	}
 }
+
+func TestUnfinishedReleaseHoldsBackARestartInAnotherStage(t *testing.T) {
+	known := recipes.Facts{}
+	known.Add("a", "shipped releases of front", "machine x86_64\n"+healthyOnes("0a-1")+"unfinished\n")
+	both := recipe(func(p *recipes.Play) error {
+		p.Stage("conf", p.Inventory.Hosts(), configured("front"))
+		p.Stage("ship", p.Inventory.Hosts(), named("front"))
+		return nil
+	})
+	for stages, isHeld := range map[string]bool{"conf": true, "conf ship": false} {
+		play, err := recipes.Filter{Stages: strings.Fields(stages)}.Build(t.Context(), known, recipestest.Inventory(t, "[web]\na\n"), nil, both)
+		if err != nil {
+			t.Fatal(err)
+		}
+		warns := strings.Contains(strings.Join(play.Warnings, ""), "a: handler restart front does not run, since a release of front is unfinished")
+		if warns != isHeld || (len(play.Stages[0].Hosts[0].Handlers) == 0) != isHeld {
+			t.Errorf("%s: handlers %v, warnings %q", stages, play.Stages[0].Hosts[0].Handlers, play.Warnings)
+		}
+	}
+}

@@ -15,8 +15,8 @@ import (
 
 // Timer runs a command on a schedule. It writes the timer and service files, and
 // starts the timer. Runs never overlap. Schedule changes take effect
-// immediately. If the timer has no runs left and gets OnCalendar or Every, it
-// is restarted, which also repeats the run for OnBoot.
+// immediately. A timer with OnCalendar or Every that has no runs left is
+// restarted if its file changes, which also repeats the run for OnBoot.
 //
 // OnCalendar or OnBoot is required. They can be combined with each other and
 // with Every.
@@ -40,7 +40,8 @@ type Timer struct {
 	Unverified bool // skip systemd-analyze, as for [UnitFile]
 
 	// Absent stops the timer and removes its file, and the service file too if
-	// Command is set. A run in progress continues.
+	// Command is set and no shipped service has replaced it. A run in progress
+	// continues.
 	Absent bool
 }
 

@@ -65,12 +65,13 @@ func TestTimerWithoutRunsIsRestartedForANewSchedule(t *testing.T) {
 
 func TestTimerSparesAShippedService(t *testing.T) {
 	for _, absent := range []bool{false, true} {
-		for body, refused := range map[string]bool{unitfiles.ShippedHeader + "\n[Service]\n": true, "[Service]\n": false} {
+		for body, isShipped := range map[string]bool{unitfiles.ShippedHeader + "\n[Service]\n": true, "[Service]\n": false} {
 			timer := Timer{Name: "a", Command: "/bin/true", OnBoot: 1, Absent: absent}
 			h, f := fileOn(t, timer, "running", func(string) string { return body }, 0)
-			_, err := f.Plan(h.Run(f.Probe()).Stdout)
-			if (err != nil) != refused || refused && !strings.Contains(err.Error(), "a.service is the unit of a shipped service") {
-				t.Errorf("absent: %v, over %q: %v", absent, body, err)
+			change, err := f.Plan(h.Run(f.Probe()).Stdout)
+			isRefused := strings.Contains(fmt.Sprint(err), "a.service is the unit of a shipped service")
+			if change.Empty() != isShipped || isRefused != (isShipped && !absent) {
+				t.Errorf("absent: %v, over %q: %v: %v", absent, body, change.Steps, err)
 			}
 		}
 	}

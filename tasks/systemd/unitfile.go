@@ -86,6 +86,9 @@ func (f UnitFile) Plan(got string) (c tasks.Change, err error) {
 		return c, err
 	}
 	finding, got := cutTimerFinding(got)
+	if finding == shipped && f.Absent { // it has replaced the timer's service
+		return c, nil
+	}
 	if finding == shipped {
 		return c, &tasks.FinalError{Err: fmt.Errorf("%s is the unit of a shipped service; give the timer another Name", f.Name)}
 	}

@@ -18,6 +18,7 @@ type banner struct {
 	Cache  *struct{ Size, Age int }
 	Peers  []string
 	Alone  bool
+	Sites  map[string]*struct{ Port int }
 }
 
 func (r banner) WithDefaults() banner {
@@ -26,6 +27,9 @@ func (r banner) WithDefaults() banner {
 	}
 	if r.Labels != nil {
 		r.Labels["seen"] = "yes"
+	}
+	for _, site := range r.Sites {
+		site.Port += 80
 	}
 	if len(r.Peers) == 0 {
 		r.Peers = []string{"self"}
@@ -57,6 +61,7 @@ func TestDefaultsOfARegisteredRecipe(t *testing.T) {
 		t.Fatal(err)
 	}
 	complete := banner{}.WithDefaults()
+	complete.Sites = map[string]*struct{ Port int }{"blog": {}}
 	for name, c := range map[string]struct {
 		recipe             cli.Recipe
 		extra, want, zeros string
@@ -79,7 +84,7 @@ func TestDefaultsOfARegisteredRecipe(t *testing.T) {
 			t.Errorf("%s: exit code %d:\n%s", name, code, &out)
 		}
 	}
-	if complete.Team != "" {
+	if complete.Team != "" || complete.Sites["blog"].Port != 0 {
 		t.Errorf("a run has changed the defaults: %+v", complete)
 	}
 }

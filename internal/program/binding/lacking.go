@@ -68,9 +68,7 @@ func declaredDefaults(recipe any) []decode.Parameter {
 	if !method.IsValid() || method.Type().NumIn() > 0 || !decode.IsGroup(made.Type()) || isBuiltIn(made.Type()) {
 		return nil
 	}
-	for _, f := range fieldsOf(made, "") {
-		f.value.Set(f.detached()) // the method could write to what the run uses
-	}
+	detach(made, map[uintptr]bool{}) // the method could write to what the run uses
 	results := method.Call(nil)
 	if len(results) > 0 && reflect.Indirect(results[0]).Kind() == reflect.Struct {
 		made = reflect.Indirect(results[0])
@@ -79,24 +77,4 @@ func declaredDefaults(recipe any) []decode.Parameter {
 		return nil
 	}
 	return slices.DeleteFunc(decode.Parameters(made, nil), func(p decode.Parameter) bool { return p.Derived })
-}
-
-// detached returns the field's value with its own map, slice or struct. A pointer that is no parameter may be to
-// anything, so it is kept.
-func (f field) detached() reflect.Value {
-	v := f.value
-	switch kind := v.Kind(); {
-	case v.IsZero():
-	case kind == reflect.Slice:
-		return reflect.AppendSlice(reflect.MakeSlice(v.Type(), 0, v.Len()), v)
-	case kind == reflect.Map:
-		own := reflect.MakeMap(v.Type())
-		for key, value := range v.Seq2() {
-			own.SetMapIndex(key, value)
-		}
-		return own
-	case kind == reflect.Pointer && f.key != "":
-		return copyOf(v.Interface()).Addr().Convert(v.Type())
-	}
-	return v
 }

@@ -22,7 +22,6 @@ func apply(ctx context.Context, h *Host, plans []plan, beyond []*item) (done int
 	for i, p := range plans {
 		items = append(items, p.item)
 		c.position[p.item.id] = i
-		p.item.wasSent = p.item.wasSent || p.changes()
 	}
 	b := newBatch(append(items, beyond...))
 	if items[0].held != nil { // a flow may go on after a failure
@@ -46,6 +45,7 @@ func apply(ctx context.Context, h *Host, plans []plan, beyond []*item) (done int
 		c.leaveUnverified()
 	}
 	if err != nil {
+		c.noteLostResults()
 		return 0, c.interrupted(ctx, err)
 	}
 	if c.failure != nil {

@@ -75,6 +75,7 @@ func (c *chain) ran(i int, r session.Result) {
 	p.took = r.Took
 	p.item.output = nil
 	p.item.applied += r.Took
+	p.item.mayHaveRun = true
 	p.item.noteScript(r.Took)
 	switch {
 	case r.Err != nil && c.links[i].Reply != nil && !r.TimedOut(): // the chain may go on
@@ -92,6 +93,15 @@ func (c *chain) ran(i int, r session.Result) {
 	case c.links[i].InSeries(): // its series may end before it is verified
 		p.item.started = cmp.Or(p.item.started, p)
 		set(&c.written, i, true)
+	}
+}
+
+// noteLostResults follows a broken round trip, in which any change may have run.
+func (c *chain) noteLostResults() {
+	for _, p := range c.plans {
+		if p.changes() {
+			p.item.mayHaveRun = true
+		}
 	}
 }
 

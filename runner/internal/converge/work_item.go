@@ -51,15 +51,15 @@ type item struct {
 	inPrivateDirectory bool  // only the owner may enter the directory of the file that it writes
 
 	// Its tries so far, written by the [chain] as results arrive, and by whatever retries it or gives it up:
-	stale    int             // failed guards in a row
-	declines int             // see [chain.noteDeclined]
-	failures int             // failed tries
-	applied  time.Duration   // the time of the apply scripts of all tries
-	lastErr  error           // the error of the last failed try
-	started  *plan           // the first change that was started and did not complete
-	wasSent  bool            // a chain has had its change, which may have run even if no result has arrived
-	rebooted bool            // its change has rebooted the host
-	output   *session.Result // the result of its last apply script, if that failed or always runs
+	stale      int             // failed guards in a row
+	declines   int             // see [chain.noteDeclined]
+	failures   int             // failed tries
+	applied    time.Duration   // the time of the apply scripts of all tries
+	lastErr    error           // the error of the last failed try
+	started    *plan           // the first change that was started and did not complete
+	mayHaveRun bool            // its apply script has run, or was sent in a round trip that broke
+	rebooted   bool            // its change has rebooted the host
+	output     *session.Result // the result of its last apply script, if that failed or always runs
 
 	// Only for the steps of a flow, written by its [driver] and the lookahead:
 	held         *held          // takes its result, instead of the reporter

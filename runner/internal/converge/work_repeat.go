@@ -10,23 +10,23 @@ import (
 )
 
 // withoutSecondRun keeps a step that repeats a script from running it twice, and from failing: the tasks between
-// the two may well have removed what only the script needed.
+// the two may well have removed what only the script needed. A timeout still fails, as it ends the probes after it.
 func (p plan) withoutSecondRun() plan {
 	it := p.item
 	rule := it.step.RepeatsWork
-	if rule == program.WheneverDue || p.inSync() || it.wasSent {
+	if rule == program.WheneverDue || p.inSync() || it.mayHaveRun || it.seen.TimedOut() {
 		return p
 	}
-	if rule == program.IfNotYetRun && p.err == nil && !it.mayHaveRun() {
+	if rule == program.IfNotYetRun && p.err == nil && !it.hasBusyNamesake() {
 		return p
 	}
 	held := plan{item: it, from: p.from}
 	switch {
 	case it.host.fleet.cfg.Check: // the first step has not done its work
 	case p.err != nil:
-		held.change = warnOnly("%s cannot be tested again after the tasks that follow it: %v", it.task, fault.WithoutHost(p.err))
+		held.change = warnOnly("%s cannot be tested again at a later call of Do: %v", it.task, fault.WithoutHost(p.err))
 	default:
-		held.change = warnOnly("%s is due after the tasks that follow it, but does not run there; to let it, use Task instead of Do", it.task)
+		held.change = warnOnly("%s is due at a later call of Do, but does not run there; to run it, use Task instead of Do", it.task)
 	}
 	return held
 }
@@ -35,14 +35,14 @@ func warnOnly(format string, args ...any) tasks.Change {
 	return tasks.Change{Warning: warning.DroppedScript.Labelf(format, args...)}
 }
 
-// mayHaveRun reports whether another step of the stage with the item's name has had work, or may yet have. Later
+// hasBusyNamesake reports whether another step of the stage with the item's name has had work, or may yet have. Later
 // repeats will ask for themselves.
-func (it *item) mayHaveRun() bool {
+func (it *item) hasBusyNamesake() bool {
 	return slices.ContainsFunc(it.host.items, func(other *item) bool {
 		switch {
 		case other == it || other.owner != it.owner || other.stage != it.stage || other.step.Title != it.step.Title:
 			return false
-		case other.wasSent || other.restored || other.differs:
+		case other.mayHaveRun || other.restored || other.differs:
 			return true
 		}
 		isLaterRepeat := other.step.Repeat && other.id > it.id
