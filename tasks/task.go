@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/script/errexit"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -209,7 +210,7 @@ func (c Change) Script() sh.Script {
 			s = append(s, sh.Subshell(st.Do))
 		}
 	}
-	return sh.Lines(s...)
+	return errexit.Lines(s...)
 }
 
 // Upload returns what the change uploads, or nil.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
+	"github.com/hrun-dev/hrun/internal/script/errexit"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -185,7 +186,7 @@ func (m Marker) Plan(got string) (c tasks.Change, err error) {
 	case m.IsUpdate():
 		c.Steps = []tasks.Step{{Field: "state", Was: "begun", Want: "ended", Op: tasks.Remove, Do: remove}}
 	default:
-		c.Steps = []tasks.Step{{Field: "debt", Was: "owed", Want: "none", Op: tasks.Run, Do: sh.Lines(sh.Subshell(m.Action.Do()), remove)}}
+		c.Steps = []tasks.Step{{Field: "debt", Was: "owed", Want: "none", Op: tasks.Run, Do: errexit.Sequence(sh.Subshell(m.Action.Do()), remove)}}
 		c.Steps[0].Preview = m.idle()
 		if r, ok := m.Action.(tasks.Rebooter); ok {
 			c.Reboots = r.Reboots()

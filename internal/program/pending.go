@@ -70,17 +70,18 @@ done; [ -n "$hrun_written" ]`)
 		after = sh.Lines("hrun_synced="+sh.Word(string(list)), restore, sync)
 	}
 	record := sh.Lines(`{ [ -d "$hrun_state"/owed ] || mkdir -p "$hrun_state"/owed; }`, before, sync)
-	return sh.Lines(
-		define+`{ read -r hrun_boot </proc/sys/kernel/random/boot_id || hrun_boot=-; } 2>/dev/null`,
-		`set --`,
-		sh.Group(optional+sh.Group(record)+` || { rm -f "$@" 2>/dev/null; echo '`+Unrecorded+`' >&2; exit 1; }`),
-		sh.Group(change+` || {
-  hrun_failed=$?
-  if [ $# -gt 0 ] && `+sh.Subshell(unchanged)+` >/dev/null 2>&1; then rm -f "$@"; fi
+
+	// The change is not part of an && or || list, in which the shell would ignore its "set -e".
+	return sh.Group(define + `{ read -r hrun_boot </proc/sys/kernel/random/boot_id || hrun_boot=-; } 2>/dev/null
+set --
+` + optional + sh.Group(record) + ` || { rm -f "$@" 2>/dev/null; echo '` + Unrecorded + `' >&2; exit 1; }
+` + change + `
+hrun_failed=$?
+if [ $hrun_failed != 0 ]; then
+  if [ $# -gt 0 ] && ` + sh.Subshell(unchanged) + ` >/dev/null 2>&1; then rm -f "$@"; fi
   exit $hrun_failed
-}`),
-		sh.Group(sh.Group(after)+" 2>/dev/null || :"),
-	)
+fi
+` + sh.Group(after) + " 2>/dev/null || :")
 }
 
 // Timestamp returns a script that gives the present time to the named markers, if an undo or a crash has

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/script/errexit"
 	"github.com/hrun-dev/hrun/internal/script/runas"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -116,7 +117,7 @@ func (c Command) Probe() sh.Script {
 		}
 		return file.Look(c.path())
 	}
-	return c.look() + "(\n" + c.surround(c.Unless) + "\n) >&2\nrc=$?\ncase $rc in 0) echo done ;; 1) echo due ;; 3) " + stopped + "; exit 3 ;; *) exit $rc ;; esac"
+	return c.look() + "(\n" + c.surround(errexit.Isolated(c.Unless)) + "\n) >&2\nrc=$?\ncase $rc in 0) echo done ;; 1) echo due ;; 3) " + stopped + "; exit 3 ;; *) exit $rc ;; esac"
 }
 
 // What the probe prints about the work.

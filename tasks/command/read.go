@@ -1,6 +1,7 @@
 package command
 
 import (
+	"github.com/hrun-dev/hrun/internal/script/errexit"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -44,7 +45,7 @@ func (r Read) String() string { return r.command().String() }
 
 // Probe returns the script, with its user, directory and environment. The exit
 // status and both outputs are the script's own.
-func (r Read) Probe() sh.Script { return r.command().surround(r.Script) }
+func (r Read) Probe() sh.Script { return r.command().surround(errexit.Isolated(r.Script)) }
 
 // Sample simulates a script that prints nothing.
 func (Read) Sample() (before, after string) { return "", "" }

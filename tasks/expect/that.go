@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/script/errexit"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/condition"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -59,7 +60,7 @@ func (t That) Secrets() []sh.Secret {
 // Probe prints "holds", or "unmet" and why.
 func (t That) Probe() sh.Script {
 	return `said=$(
-` + t.Condition.Look() + `
+` + errexit.Isolated(t.Condition.Look()) + `
 )
 case $? in
 0) echo holds ;;

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
+	"github.com/hrun-dev/hrun/internal/script/errexit"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -56,7 +57,7 @@ func (r replacement) verifier() sh.Script {
 exec 2>&1
 umask 022
 cd /
-` + r.verify + ` "$candidate"
+` + errexit.Isolated(r.verify+` "$candidate"`, "candidate") + `
 }
 said=$(hrun_verify)
 rc=$?

@@ -132,10 +132,14 @@ func TestGuardTriesAgain(t *testing.T) {
 	guardtest.Each(t, func(t *testing.T, shell ...string) {
 		r := guardtest.Begin(t, shell...)
 		g := drain(r)
-		g.Undo = sh.Script(fmt.Sprintf("echo >>%[1]s; [ \"$(wc -l <%[1]s)\" = 3 ] || exit 1; ", sh.Quote(r.File("tries")))) + g.Undo
+		g.Undo = sh.Script(fmt.Sprintf("set -e; echo >>%[1]s; [ \"$(wc -l <%[1]s)\" = 3 ]; ", sh.Quote(r.File("tries")))) + g.Undo
 		r.Do(g.Arm())
 		r.Close()
 		undone(r)
+		tries, err := os.ReadFile(r.File("tries"))
+		if err != nil || len(tries) != 3 {
+			t.Errorf("%d tries: %v", len(tries), err)
+		}
 	})
 }
 

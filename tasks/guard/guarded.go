@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/script/errexit"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -43,7 +44,7 @@ func (g Guarded) Probe() sh.Script {
 	probe := g.Guard.Look()
 	if g.Only != "" {
 		probe += `if [ "$state" = none ]; then
-	` + sh.Subshell(g.Only) + ` >&2
+	` + sh.Subshell(errexit.Isolated(g.Only)) + ` >&2
 	case $? in 0) ;; 1) state=elsewhere ;; *) exit 2 ;; esac
 fi
 `

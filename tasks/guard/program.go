@@ -73,12 +73,14 @@ kill -TERM 0
 wait
 `
 	}
-	if g.Undo != "" {
+	if g.Undo != "" { // it is not the loop's condition, in which the shell would ignore "set -e"
 		program += `read -r up rest </proc/uptime
 end=$((${up%.*} + 600))
 said=/dev/null
 if true >"$dir/said"; then said=$dir/said; fi
-until ` + sh.Subshell(g.Undo) + ` >"$said" 2>&1; do
+while :; do
+	` + sh.Subshell(g.Undo) + ` >"$said" 2>&1
+	[ $? != 0 ] || break
 	read -r up rest </proc/uptime && [ "${up%.*}" -lt "$end" ] || exit
 	sleep 1
 done

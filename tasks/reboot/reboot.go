@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/script/errexit"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -76,7 +77,7 @@ func (h Host) Probe() sh.Script {
 		when = required
 	}
 	return `why=$(
-` + when + `
+` + errexit.Isolated(when) + `
 )
 case $? in
 0) echo yes; printf '%s\n' "$why" ;;

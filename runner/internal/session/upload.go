@@ -11,6 +11,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/hosttask/uncounted"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/script/errexit"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session/filebatch"
@@ -113,11 +114,11 @@ func applyScript(c tasks.Change) sh.Script {
 
 // stepByStep is like [applyScript], but each step is a command of its own.
 func stepByStep(c tasks.Change) sh.Script {
-	var commands []string
+	var commands []sh.Script
 	for _, s := range workingSteps(c) {
-		commands = append(commands, string(sh.Subshell(s.Do)))
+		commands = append(commands, sh.Subshell(s.Do))
 	}
-	return sh.Script(strings.Join(commands, " || exit\n"))
+	return errexit.Sequence(commands...)
 }
 
 // workingSteps leaves out the steps that do nothing.

@@ -53,8 +53,10 @@ read -r up rest </proc/uptime
 end=$((${up%.*} + 600))
 said=/dev/null
 if true >"$dir/said"; then said=$dir/said; fi
-until ( true
-) >"$said" 2>&1; do
+while :; do
+	( true
+) >"$said" 2>&1
+	[ $? != 0 ] || break
 	read -r up rest </proc/uptime && [ "${up%.*}" -lt "$end" ] || exit
 	sleep 1
 done
