@@ -113,7 +113,7 @@ func (f Filter) trim(p *Play) {
 	}
 	p.asked.needs = slices.DeleteFunc(p.asked.needs, func(n Need) bool { return !n.All && !kept[n.Host.Name] })
 	p.warnOfSkippedBuilds(builds)
-	p.holdBackTiedHandlers()
+	p.applyLeftOutRules()
 }
 
 // trimStage removes what is not selected, and the hosts that have nothing left. A rolling

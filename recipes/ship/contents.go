@@ -84,6 +84,10 @@ func (c *contents) add(name string, e entry) error {
 }
 
 func (c *contents) addDirectory(dir string) error {
+	_, err := os.Stat(dir) // the walk's error would lack the path, by which a run finds the stage that makes it
+	if err != nil {
+		return err
+	}
 	return fs.WalkDir(os.DirFS(dir), ".", func(name string, _ fs.DirEntry, err error) error {
 		if err != nil || name == "." {
 			return err

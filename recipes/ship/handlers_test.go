@@ -1,6 +1,8 @@
 package ship
 
 import (
+	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -96,5 +98,25 @@ func TestReleaseSaysWhichLocalFilesItSends(t *testing.T) {
 	err := os.WriteFile(data, nil, 0o644)
 	if err != nil || before || !written() {
 		t.Errorf("written before: %v, and after: %v; error: %v", before, written(), err)
+	}
+}
+
+func TestServiceWithASecretFileCanBeSimulated(t *testing.T) {
+	key := recipes.RoleFunc(func(h *recipes.Host) error {
+		h.DoThen(file.Secret{Path: "/etc/key", Body: sh.NewSecret("sea urchin")}, h.Handler("restart app", systemd.Restart("app.service")))
+		return nil
+	})
+	run := simulated(t, key, named("app")).Apply()
+	if strings.Contains(run, "failed") || !strings.Contains(run, "app is healthy") {
+		t.Errorf("the run is:\n%s", run)
+	}
+}
+
+func TestMissingDirectoryHasItsPath(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "dist")
+	_, err := hostWith("", app(func(s *Service) { s.Directory = dir }))
+	missing, ok := errors.AsType[*fs.PathError](err)
+	if !ok || missing.Path != dir {
+		t.Errorf("error: %v", err)
 	}
 }

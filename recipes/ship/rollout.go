@@ -28,10 +28,7 @@ func (r rollout) add(h *recipes.Host, installation []tasks.Task) {
 	history := r.found.historyWith(r.to.name, r.Keep)
 	guard := r.guard(history)
 	h.Task(guard)
-	if r.found.unfinished { // a restart would start a release that only these tasks check and take back
-		tie := program.HandlerTie{Host: h.Name, Task: guard.String(), Covers: r.owns, Why: "a release of " + r.Name + " is unfinished, and this run leaves it out"}
-		program.TieHandlers(program.PlayOf(h).Context(), tie)
-	}
+	program.AddLeftOut(program.PlayOf(h).Context(), r.ifLeftOut(h, guard.String()))
 	if r.found.otherSecrets {
 		h.Task(r.concealReleases(h.Host))
 	}
@@ -69,8 +66,29 @@ func (r rollout) add(h *recipes.Host, installation []tasks.Task) {
 	}
 }
 
+// ifLeftOut says what a filter means for the work of an earlier run, if it leaves out a task of the service.
+func (r rollout) ifLeftOut(h *recipes.Host, task string) program.LeftOut {
+	rule := program.LeftOut{Host: h.Name, Task: task}
+	found := r.found
+	if found.unfinished { // a restart would start a release that nothing checks or takes back
+		rule.HoldsBack = r.owns
+		rule.Why = "a release of " + r.Name + " is unfinished, and this run leaves it out"
+	}
+	isUpdatePending := slices.Contains(found.updates, program.UpdateMarker(h.Rolling.Name).File())
+	finishesWork := isUpdatePending || found.restartPending && !found.unfinished
+	switch {
+	case finishesWork && len(found.healthy) > 0:
+		rule.Instead = healthy{service: r.Service, release: found.healthy[0].name, saved: true}.await()
+	case finishesWork && found.unfinished: // it has no health check on the host yet, so this fails
+		rule.Instead = healthy{service: r.Service, release: r.to.name, saved: true}.await()
+	}
+	return rule
+}
+
+func (s Service) restartName() string { return "restart " + s.Name }
+
 func (r rollout) restart(h *recipes.Host) *recipes.Handler {
-	return h.Handler("restart "+r.Name, systemd.Restart(r.unitName()))
+	return h.Handler(r.restartName(), systemd.Restart(r.unitName()))
 }
 
 func (r rollout) switchTo(h *recipes.Host, to release) {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
@@ -31,7 +32,7 @@ func (r rollout) concealSecretFiles(h *recipes.Host) {
 			tagSets = append(tagSets, w.Tags())
 		}
 	}
-	if len(patterns) == 0 {
+	if len(patterns) == 0 || program.BuildOf(program.PlayOf(h).Context()).Simulation.Active { // a simulated host has no files
 		return
 	}
 	slices.Sort(patterns)

@@ -25,11 +25,13 @@ type state struct {
 	sameSecrets []string  // those whose secrets are the service's
 	healthy     []release // those in the history, the latest first
 	history     string    // the text of that file
+	updates     []string  // the markers of the rolling updates that earlier runs have not finished
 
-	otherSecrets bool // a release has secrets that are not the service's
-	unfinished   bool // the installed unit is not that of the latest healthy release
-	otherProcess bool // the process is not that of the installed unit
-	credentials  bool // the unit of a release has LoadCredential= or a similar setting
+	otherSecrets   bool // a release has secrets that are not the service's
+	unfinished     bool // the installed unit is not that of the latest healthy release
+	restartPending bool
+	otherProcess   bool // the process is not that of the installed unit
+	credentials    bool // the unit of a release has LoadCredential= or a similar setting
 }
 
 const historyHeader = "# Healthy releases, the latest first. Written by hrun, format 1.\n"
@@ -59,7 +61,7 @@ echo "machine $(uname -m)"
 command -v curl >/dev/null || echo no-curl
 ` + s.findConflicts() + s.readHistory() + `[ -z "$history" ] || printf '%s\n' "$history" | sed 's/^/history /' || exit
 ` + s.findUnfinished() + `set +f
-for d in ` + sh.Word(s.releasesDir()) + `/*; do
+` + s.findPending() + `for d in ` + sh.Word(s.releasesDir()) + `/*; do
 	case ${d##*/} in *[!0-9a-f-]*) continue ;; esac
 	echo "release ${d##*/}"
 	if ` + s.hasSecrets() + `; then echo same; fi
@@ -81,6 +83,14 @@ if [ -f "$installed" ]; then
 		grep -qF "/releases/${running%%/*}/" "$installed" || echo other-process ;;
 	esac
 fi
+`
+}
+
+// findPending prints the pending updates, and whether the restart is pending. It must follow "set +f".
+func (s Service) findPending() sh.Script {
+	const markers = `"$hrun_state"/owed/`
+	return `for f in ` + markers + sh.Word(program.UpdateMarker("").File()) + `*; do [ ! -e "$f" ] || echo "update ${f##*/}"; done
+[ ! -e ` + markers + sh.Word(program.Marker{Name: s.restartName()}.File()) + ` ] || echo restart-pending
 `
 }
 
@@ -112,6 +122,10 @@ func (s Service) parse(printed string) (found state, err error) {
 			found.lacksCurl = true
 		case "unfinished":
 			found.unfinished = true
+		case "update":
+			found.updates = append(found.updates, value)
+		case "restart-pending":
+			found.restartPending = true
 		case "other-process":
 			found.otherProcess = true
 		case "conflict":

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/recipestest"
 	"github.com/hrun-dev/hrun/tasks/command"
@@ -104,6 +105,44 @@ func TestUnfinishedReleaseHoldsBackARestartInAnotherStage(t *testing.T) {
 		warns := strings.Contains(strings.Join(play.Warnings, ""), "a: handler restart front does not run, since a release of front is unfinished")
 		if warns != isHeld || (len(play.Stages[0].Hosts[0].Handlers) == 0) != isHeld {
 			t.Errorf("%s: handlers %v, warnings %q", stages, play.Stages[0].Hosts[0].Handlers, play.Warnings)
+		}
+	}
+}
+
+func TestServiceThatTagsLeaveOutIsCheckedAfterAnInterruption(t *testing.T) {
+	update := "update " + program.UpdateMarker(program.ShippingUpdate).File() + "\n"
+	for survey, want := range map[string]int{
+		"": 0, update: 1, "update " + program.UpdateMarker("other").File() + "\n": 0,
+		"restart-pending\n": 1, "restart-pending\nunfinished\n": 0, update + "unfinished\n": 1,
+	} {
+		known := recipes.Facts{}
+		known.Add("a", "shipped releases of front", "machine x86_64\n"+healthyOnes("0a-1")+survey)
+		both := recipe(func(p *recipes.Play) error {
+			return p.On("web", recipes.Tagged(configured("db"), "db"), recipes.Tagged(named("front"), "front"))
+		})
+		for tag, want := range map[string]int{"db": want, "front": 1} {
+			play, err := recipes.Filter{Tags: []string{tag}}.Build(t.Context(), known, recipestest.Inventory(t, "[web]\na\n"), nil, both)
+			if err != nil {
+				t.Fatal(err)
+			}
+			checks := slices.DeleteFunc(play.Stages[0].Hosts[0].Work, func(w recipes.Work) bool { return w.Task.String() != "wait until front is healthy" })
+			if len(checks) != want {
+				t.Errorf("%q with the tag %s: %d health checks, want %d", survey, tag, len(checks), want)
+			}
+		}
+	}
+}
+
+func TestSurveyFindsPendingWork(t *testing.T) {
+	s := app(asItIs)
+	update := program.UpdateMarker("the shop").File()
+	state := directory(t, fstest.MapFS{"owed/" + update: {}, "owed/" + program.Marker{Name: "restart app"}.File(): {}})
+	for dir, isPending := range map[string]bool{state: true, t.TempDir(): false} {
+		probe := exec.CommandContext(t.Context(), "sh", "-c", string(s.findPending()))
+		probe.Env = append(os.Environ(), "hrun_state="+dir)
+		found := recipes.Must(s.parse(string(recipes.Must(probe.Output()))))
+		if found.restartPending != isPending || slices.Contains(found.updates, update) != isPending {
+			t.Errorf("found %+v", found)
 		}
 	}
 }

@@ -42,7 +42,7 @@ func (it *item) hasBusyNamesake() bool {
 		switch {
 		case other == it || other.owner != it.owner || other.stage != it.stage || other.step.Title != it.step.Title:
 			return false
-		case other.mayHaveRun || other.restored || other.differs:
+		case other.mayHaveRun || other.started != nil || other.restored || other.differs:
 			return true
 		}
 		isLaterRepeat := other.step.Repeat && other.id > it.id
