@@ -174,7 +174,7 @@ func TestPrepareChoosesHowAChangeIsApplied(t *testing.T) {
 		r.given(Batch{})
 		long := sh.Script(strings.Repeat("a", 1<<20))
 		l := prepared(r, Link{Change: steps(long, ":", "b"), Notify: restart()})
-		r.equal("the upload", r.fake.files[0] == string(wire.Staged("( "+long+"\n) || exit\n( b\n)")), true)
+		r.equal("the upload", r.fake.files[0] == string(wire.Staged("( "+long+"\n)\nhrun_status=$?; [ $hrun_status = 0 ] || exit $hrun_status\n( b\n)")), true)
 		r.equal("the handlers", l.wire.Script, program.MarkPending(restart(), wire.RunStaged, l.wire.Unchanged()))
 	})
 	for name, l := range map[string]Link{"another user": {User: "bob"}, "a job": {JobLimit: time.Minute}} {
