@@ -14,13 +14,13 @@ func (p *Play) applyLeftOutRules() {
 		for _, s := range p.Stages {
 			parts = append(parts, slices.DeleteFunc(slices.Clone(s.Hosts), func(h *Host) bool { return h.Name != rule.Host })...)
 		}
-		isTask := func(w Work) bool { return w.Task.String() == rule.Task }
-		if slices.ContainsFunc(parts, func(h *Host) bool { return slices.ContainsFunc(h.Work, isTask) }) {
+		isRuleTask := func(w Work) bool { return w.Task.String() == rule.Task }
+		if slices.ContainsFunc(parts, func(h *Host) bool { return slices.ContainsFunc(h.Work, isRuleTask) }) {
 			continue
 		}
 		for _, h := range parts {
 			p.holdBack(h, rule)
-			i := slices.IndexFunc(h.unfiltered, isTask)
+			i := slices.IndexFunc(h.unfiltered, isRuleTask)
 			if i >= 0 && rule.Instead != nil {
 				p.addInstead(h, rule, h.unfiltered[i].caller)
 			}

@@ -129,6 +129,10 @@ func TestServiceThatTagsLeaveOutIsCheckedAfterAnInterruption(t *testing.T) {
 			if len(checks) != want {
 				t.Errorf("%q with the tag %s: %d health checks, want %d", survey, tag, len(checks), want)
 			}
+			mayFail := tag == "db" && want == 1 && strings.Contains(survey, "unfinished")
+			if strings.Contains(strings.Join(play.Warnings, ""), "front is healthy may fail") != mayFail {
+				t.Errorf("%q with the tag %s: warnings %q", survey, tag, play.Warnings)
+			}
 		}
 	}
 }

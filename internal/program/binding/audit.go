@@ -103,8 +103,8 @@ func (a *Audit) unbound(names []string, parameters []decode.Parameter) (found []
 	return found
 }
 
-// WarnOfMisspelled reports a variable that is not set, if it resembles one that is, and that is named after the recipe's
-// type or package.
+// WarnOfMisspelled reports a variable that looks like a misspelling of the recipe's type or package name. It only
+// does so if the inventory sets that name, and not the variable.
 func WarnOfMisspelled(inv *inventory.Inventory, variable string, recipe any, warn func(string)) {
 	usual := inventory.Nearest(variable, usualNames(copyOf(recipe).Type()))
 	isInstance := strings.HasPrefix(variable, usual)
