@@ -3,7 +3,6 @@ package recipes
 import (
 	"fmt"
 	"path"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -138,42 +137,4 @@ func overlaps(altered, read effect.Resource) bool {
 
 func isInside(r, dir effect.Resource) bool {
 	return dir.Kind == effect.Path && strings.HasPrefix(path.Clean(r.Name), path.Clean(dir.Name)+"/")
-}
-
-// warnOfOverwrites finds a file that is written twice with nothing between that could use the first
-// version. [Host.Do] refuses that, but [Host.Task] is for sequences, and a block has its own tasks.
-func (h *Host) warnOfOverwrites() {
-	inBlock := func(w Work) bool { return w.section.block != nil }
-	if h.play == nil || h.steps == 0 && !slices.ContainsFunc(h.Work, inBlock) {
-		return
-	}
-	last := map[string]int{}
-	for i, w := range h.Work {
-		title := w.Task.String()
-		if o := w.options; !strings.HasPrefix(title, "file /") || o != nil && (o.on != nil || o.condition != "" || o.ignoreFailure) {
-			continue
-		}
-		if w.section.cleansUp() { // its purpose is to take a change back
-			continue
-		}
-		from, again := last[title]
-		last[title] = i
-		first := h.Work[from]
-		if !again || !reflect.DeepEqual(first.tags, w.tags) || reflect.DeepEqual(first.Task, w.Task) {
-			continue
-		}
-		uses := func(between Work) bool { return between.mayUse(strings.TrimPrefix(title, "file ")) }
-		if !slices.ContainsFunc(h.Work[from+1:i], uses) {
-			text := fmt.Sprintf("%s: %s replaces what %s has just written, so every run changes it twice", w.caller.Short(), title, first.caller.Short())
-			h.play.Warn("%s", warning.OverwrittenFile.Label(text))
-		}
-	}
-}
-
-// mayUse reports whether the work may use a file for more than editing it.
-func (w Work) mayUse(name string) bool {
-	e := w.effects()
-	file := effect.Resource{Kind: effect.Path, Name: name}
-	isSource := slices.Contains(e.Reads, file) && !slices.Contains(e.Alters, file)
-	return isSource || effect.Reading(e) != effect.Declared || effect.Altering(e, false) != effect.Declared
 }

@@ -73,19 +73,6 @@ func TestDoRepeatsWhatMayHaveChanged(t *testing.T) {
 	}
 }
 
-func TestTwoContentsWarnUnlessTheFirstIsUsed(t *testing.T) {
-	for warns, between := range map[bool]tasks.Task{true: file.Content{Path: "/other"}, false: command.Run{Name: "use", Script: "true"}} {
-		s := recipes.Must(build(t, func(h *recipes.Host) {
-			h.Task(file.Content{Path: "/conf", Body: "one"})
-			h.Do(between)
-			h.Task(file.Content{Path: "/conf", Body: "two"})
-		}))
-		if got := strings.Join(s.Play().Warnings, ""); strings.Contains(got, "file /conf replaces what recipes/repeat_test.go:") != warns {
-			t.Errorf("around %s: %q", between, got)
-		}
-	}
-}
-
 func does(ts ...tasks.Task) recipes.RoleFunc {
 	return func(h *recipes.Host) error {
 		h.Do(ts...)
@@ -102,34 +89,5 @@ func TestBlockHasItsOwnScripts(t *testing.T) {
 	}))
 	if got := len(s.Hosts[0].Work); got != 3 {
 		t.Errorf("the script runs %d times, want 3", got)
-	}
-}
-
-func TestTwoContentsAcrossABlock(t *testing.T) {
-	one, two := file.Content{Path: "/conf", Body: "one"}, file.Content{Path: "/conf", Body: "two"}
-	use := command.Run{Name: "use", Script: "true"}
-	for name, test := range map[string]struct {
-		before, after tasks.Task
-		block         func(h *recipes.Host)
-		warns         bool
-	}{
-		"into a block":    {one, use, func(h *recipes.Host) { h.Try(does(two)) }, true},
-		"out of a block":  {use, two, func(h *recipes.Host) { h.Try(does(one)) }, true},
-		"with a rollback": {use, two, func(h *recipes.Host) { h.Try(does(one)).Rollback(does(two)) }, true},
-		"the same":        {one, use, func(h *recipes.Host) { h.Try(does(one)) }, false},
-		"used":            {one, use, func(h *recipes.Host) { h.Try(does(use, two)) }, false},
-		"read":            {one, use, func(h *recipes.Host) { h.Try(does(file.Stat{Path: "/conf"}, two)) }, false},
-		"rescue":          {use, use, func(h *recipes.Host) { h.Try(does(one)).Rescue(does(two)) }, false},
-		"rollback":        {use, one, func(h *recipes.Host) { h.Try(does(one)).Rollback(does(two)) }, false},
-		"always":          {use, use, func(h *recipes.Host) { h.Try(does(one)).Always(does(two)) }, false},
-	} {
-		s := recipes.Must(build(t, func(h *recipes.Host) {
-			h.Do(test.before)
-			test.block(h)
-			h.Do(test.after)
-		}))
-		if got := strings.Join(s.Play().Warnings, ""); strings.Contains(got, "[overwritten-file]") != test.warns {
-			t.Errorf("%s: %q", name, got)
-		}
 	}
 }

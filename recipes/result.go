@@ -7,6 +7,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/secondrun"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/recipes/internal/captured"
 )
@@ -226,9 +227,6 @@ func (h *Host) expand(b *branch, r Result, stageTags []string) (work []Work, e p
 		h.AddError(fmt.Errorf("the fact %s is not known: ask for it outside After", p.asked.needs[0]))
 	}
 	h.nameConditions(b)
-	if !b.cleansUp() {
-		h.warnOfOverwrites()
-	}
 	if b.scope != "" {
 		h.arrange(stepid.Of(b.scope, r.Changed, r.Skipped, r.Status, r.Stdout, r.Stderr).Sum())
 	}
@@ -236,6 +234,9 @@ func (h *Host) expand(b *branch, r Result, stageTags []string) (work []Work, e p
 	work = slices.DeleteFunc(slices.Clone(h.Work), func(w Work) bool { return !keeps(w) })
 	for i := range work {
 		work[i].addedBy = b
+	}
+	if !b.cleansUp() {
+		p.warnOfConflicts(sequence{}.with(work, 0), &secondrun.Predictor{})
 	}
 	return work, e, h.expansionError(append(h.errs, p.faults.ErrorOrNil()), outer)
 }

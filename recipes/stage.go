@@ -137,7 +137,6 @@ func (p *Play) check(s *Stage) {
 		h.dropRolling()
 		p.checkHost(s, h)
 		h.nameConditions(nil)
-		h.warnOfOverwrites()
 	}
 	if err := errors.Join(s.checkRolling(), s.checkCreates(), s.checkFlows(), checkTags(s.Tags)); err != nil {
 		p.AddError(fmt.Errorf("stage %s: %w", s.Name, err))

@@ -52,9 +52,17 @@ type Outline struct {
 
 	Repeats bool // it has a step with [Step.Repeat]
 
+	SecondRun map[string][]Undone // by host
+
 	Setters []*Setter
 	Called  atomic.Int64 // the last [Calls.Order]
 	Answers sync.Map     // of the deferred tasks that a run has reached, for [stepid.Step.Made]
+}
+
+// Undone is a task that has work to do in every run, because of the host's other tasks.
+type Undone struct {
+	Task   tasks.Task
+	Output string // of its probe, in the second run
 }
 
 // LocalTask is work that is meant for the control node, rather than for one of several hosts.

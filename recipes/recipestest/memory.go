@@ -47,8 +47,19 @@ func (m memory) done(where at, name, text string) {
 		m.set(where, text)
 		return
 	}
-	others := slices.DeleteFunc(slices.Clone(m.prints[where].own), func(o ownOutput) bool { return o.name == name })
-	m.prints[where] = output{text, append(others, ownOutput{name, text})}
+	m.prints[where] = output{text, m.prints[where].with(name, text)}
+}
+
+// undo lets the probe print the text to one task only.
+func (m memory) undo(where at, name, text string) {
+	out := m.prints[where]
+	m.prints[where] = output{out.text, out.with(name, text)}
+}
+
+// with returns the own outputs, with a new one for the task of that name.
+func (out output) with(name, text string) []ownOutput {
+	others := slices.DeleteFunc(slices.Clone(out.own), func(o ownOutput) bool { return o.name == name })
+	return append(others, ownOutput{name, text})
 }
 
 // get returns what the probe prints to the task.

@@ -2,6 +2,7 @@ package recipestest
 
 import (
 	"context"
+	"slices"
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
@@ -32,6 +33,7 @@ func (w *World) Apply() string {
 	h := &hosts{world: w, memory: w.memory}
 	text := w.run(h)
 	w.endFailures(text)
+	w.undoConflicts(h.undone.hosts)
 	w.cured = w.cured || len(h.differed.hosts) > 0
 	for _, s := range w.play.Stages {
 		for _, rh := range s.Hosts {
@@ -42,6 +44,18 @@ func (w *World) Apply() string {
 		}
 	}
 	return text
+}
+
+// undoConflicts gives the tasks that undo each other work for the next run, except on hosts that have not finished.
+func (w *World) undoConflicts(unfinished map[string]bool) {
+	for host, all := range program.OutlineOf(w.play.Context()).SecondRun {
+		if unfinished[host] {
+			continue
+		}
+		for _, u := range slices.Backward(all) { // of two tasks with one name, the first is probed next
+			w.undo(probeAt(host, u.Task.Probe()), u.Task.String(), u.Output)
+		}
+	}
 }
 
 func (w *World) run(h *hosts) string {

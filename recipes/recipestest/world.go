@@ -16,7 +16,8 @@ import (
 // applied, and its "after" sample from then on.
 //
 // Tasks with the same probe see each other's changes. Otherwise a task only affects
-// its own probe; use [World.Then] for side effects. A host that a stage creates
+// its own probe; use [World.Then] for side effects. But tasks that undo each other's files
+// have work to do after every Apply, as on a real host. A host that a stage creates
 // exists once that stage has been applied.
 //
 // Naming a task that the host does not have fails the test, unless [recipes.Host.After],

@@ -177,3 +177,15 @@ func TestTaskWithIfChangedStaysDueAfterAFailure(t *testing.T) {
 		}
 	}
 }
+
+func TestTasksThatUndoEachOtherAreNeverDone(t *testing.T) {
+	world := recipestest.Simulate(t, alone(t, func(h *recipes.Host) {
+		h.Do(file.Content{Path: "/motd", Body: "hello\n"})
+		h.Do(file.Content{Path: "/conf", Body: "a=1\n"})
+		h.DoThen(file.Line{Path: "/conf", Line: "b=2"}, h.Handler("restart app", systemd.Restart("app")))
+	}))
+	world.Apply()
+	for range 2 {
+		recipestest.Golden(t, "undone.txt", world.Apply())
+	}
+}

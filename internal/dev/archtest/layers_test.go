@@ -192,7 +192,7 @@ func TestOrderWithinTheParts(t *testing.T) {
 	all, ordered := imports(t), ranks{}
 	for _, rows := range [][]string{
 		{
-			engine + "engine", engine + "schedule", engine + "converge", engine + "forecast", engine + "distributed",
+			engine + "engine", engine + "schedule", engine + "converge", engine + "distributed",
 			engine + "session/lockout", engine + "session", engine + "session/wire", engine + "session/filebatch",
 			engine + "session/recordscript", engine + "event",
 		},

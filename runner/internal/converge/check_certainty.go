@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/effect"
-	"github.com/hrun-dev/hrun/runner/internal/forecast"
+	"github.com/hrun-dev/hrun/internal/program/forecast"
 )
 
 // No forecast is complete, so a check has to say which of its results may be wrong:

@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/program/forecast"
 	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
-	"github.com/hrun-dev/hrun/runner/internal/forecast"
 	"github.com/hrun-dev/hrun/tasks"
 )
 

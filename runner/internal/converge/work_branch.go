@@ -6,8 +6,8 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/forecast"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
-	"github.com/hrun-dev/hrun/runner/internal/forecast"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
 )

@@ -1,0 +1,113 @@
+package secondrun
+
+import (
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/program/forecast"
+)
+
+// machine is a blank machine, with the changes of the steps that were applied to it.
+type machine struct {
+	changes *forecast.Forecast
+	disk    *forecast.Disk
+	opaque  map[*step]bool // all that is known of their result is that their path exists
+}
+
+func newMachine(steps []*step) machine {
+	var named []effect.Resource
+	for _, s := range steps {
+		accounts := slices.DeleteFunc(slices.Clone(s.effects("").Reads), func(r effect.Resource) bool { return r.Kind != effect.User && r.Kind != effect.Group })
+		named = append(append(named, s.files[0]), accounts...)
+	}
+	return machine{forecast.New(&forecast.Machine{}), forecast.Blank(named), map[*step]bool{}}
+}
+
+func (m machine) view(s *step) *forecast.View { return m.changes.For(s.title(), m.disk) }
+
+// apply makes as much of the step's change as is known.
+func (m machine) apply(s *step) {
+	if m.applyModel(s) == nil {
+		return
+	}
+	view := m.view(s)
+	isUntouched := m.lacks(s) && view.Cause(s.files[:1]) == ""
+	switch {
+	case m.lacks(s) && s.creates() && m.create(s, effect.Content{}) == nil:
+		m.opaque[s] = true
+	case !s.modeled || m.opaque[s]:
+	case isUntouched && m.create(s, effect.Text("")) == nil && m.applyModel(s) == nil: // it edits a file that hosts already have
+	default:
+		view.Record(forecast.Change{Effects: effect.Effects{Alters: s.files}})
+	}
+}
+
+func (m machine) applyModel(s *step) error {
+	before, _ := s.sample()
+	got, err := m.predict(s, before)
+	if err != nil {
+		return err
+	}
+	model, _ := effect.ModelOf(s.effects(got))
+	if model == nil {
+		return effect.ErrUnpredictable
+	}
+	return model.Apply(got, m.view(s))
+}
+
+// create puts a directory, or a file with that content, at the step's path.
+func (m machine) create(s *step, c effect.Content) error {
+	if s.files[0].Kind == effect.Tree {
+		return m.view(s).Mkdir(s.path(), effect.Attributes{Mode: 0o755})
+	}
+	return m.view(s).Write(s.path(), c, effect.Attributes{Mode: 0o644})
+}
+
+// state says how a machine compares with what a task describes.
+type state int
+
+const (
+	unknown state = iota
+	inSync
+	different // or the task cannot be planned
+)
+
+// test returns what the probe of a step that has run prints now, and what follows from that.
+func (m machine) test(s *step) (output string, _ state) {
+	before, after := s.sample()
+	switch {
+	case m.opaque[s] && m.lacks(s):
+		return before, different
+	case m.opaque[s]:
+		return after, inSync
+	}
+	output, err := m.predict(s, after)
+	if err != nil {
+		return "", unknown
+	}
+	change, err := s.task.Plan(output)
+	if err != nil || !change.Empty() {
+		return output, different
+	}
+	return output, inSync
+}
+
+func (m machine) differs(s *step) bool {
+	_, state := m.test(s)
+	return state == different
+}
+
+// predict returns what the step's probe prints. A model takes all that it does not cover from the sample.
+func (m machine) predict(s *step, sample string) (string, error) {
+	model, _ := effect.ModelOf(s.effects(sample))
+	if model == nil {
+		return "", effect.ErrUnpredictable
+	}
+	return model.Predict(sample, m.view(s))
+}
+
+// lacks reports whether the step's own path is absent.
+func (m machine) lacks(s *step) bool {
+	f, err := m.view(s).Lstat(s.path())
+	return err == nil && f.Type == effect.Absent
+}

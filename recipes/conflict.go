@@ -1,0 +1,97 @@
+package recipes
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/secondrun"
+	"github.com/hrun-dev/hrun/tasks"
+)
+
+// findConflicts warns of the tasks that undo each other on a host, in any of its stages.
+func (p *Play) findConflicts() {
+	var hosts []string
+	work := map[string]sequence{}
+	for i, s := range p.Stages {
+		if s.ReadOnly() {
+			continue
+		}
+		for _, h := range s.Hosts {
+			if work[h.Name] == nil {
+				hosts = append(hosts, h.Name)
+			}
+			work[h.Name] = work[h.Name].with(h.Work, i)
+		}
+	}
+	var predictor secondrun.Predictor
+	undone := map[string][]program.Undone{}
+	for _, host := range hosts {
+		undone[host] = p.warnOfConflicts(work[host], &predictor)
+	}
+	program.OutlineOf(p.Context()).SecondRun = undone
+}
+
+// warnOfConflicts returns the tasks that a second run does again, whether or not that is deliberate.
+func (p *Play) warnOfConflicts(all sequence, predictor *secondrun.Predictor) (undone []program.Undone) {
+	list := make([]tasks.Task, len(all))
+	for i, w := range all {
+		if w.alwaysReached() {
+			list[i] = w.Task
+		}
+	}
+	result := predictor.Predict(list)
+	for _, c := range result.Conflicts {
+		if earlier, later := all[c.Earlier], all[c.Later]; !all.isDeliberate(c) {
+			p.Warn("%s", warning.OverwrittenFile.Labelf("%s: %s undoes %s (%s), so no run leaves both in sync",
+				later.caller.Short(), later.Task, earlier.Task, earlier.caller.Short()))
+		}
+	}
+	for _, i := range slices.Sorted(maps.Keys(result.Outputs)) {
+		undone = append(undone, program.Undone{Task: list[i], Output: result.Outputs[i]})
+	}
+	return undone
+}
+
+// sequence is a host's work in the order of a run.
+type sequence []stagedWork
+
+type stagedWork struct {
+	*Work
+	stage int
+}
+
+func (s sequence) with(work []Work, stage int) sequence {
+	for i := range work {
+		s = append(s, stagedWork{&work[i], stage})
+	}
+	return s
+}
+
+// alwaysReached reports whether the work is a task that a run without failures does on its own host.
+func (w Work) alwaysReached() bool {
+	if o := w.options; o != nil && (o.on != nil || o.condition != "" || o.ignoreFailure) {
+		return false
+	}
+	_, delegated := w.Task.(Delegated)
+	return isTask(w) && !delegated && w.branch == nil && !w.section.cleansUp()
+}
+
+// isDeliberate reports whether two tasks are meant to follow each other, and the first has a purpose.
+func (s sequence) isDeliberate(c secondrun.Conflict) bool {
+	earlier, later := s[c.Earlier], s[c.Later]
+	isStep := func(w stagedWork) bool { return !w.shared() || w.section.block != nil }
+	sameThing := earlier.stage == later.stage && earlier.Task.String() == later.Task.String() // which Do refuses
+	ordered := isStep(earlier) && isStep(later) || sameThing || c.EarlierRemoves || c.LaterRemoves
+	uses := func(w stagedWork) bool { return w.mayUse(earlier.effects().Alters) }
+	return ordered && (c.EarlierRemoves || earlier.stage != later.stage || slices.ContainsFunc(s[c.Earlier+1:c.Later], uses))
+}
+
+// mayUse reports whether the work may use some files for more than editing them.
+func (w Work) mayUse(files []effect.Resource) bool {
+	e := w.effects()
+	isSource := func(r effect.Resource) bool { return slices.Contains(e.Reads, r) && !slices.Contains(e.Alters, r) }
+	return slices.ContainsFunc(files, isSource) || effect.Reading(e) != effect.Declared || effect.Altering(e, false) != effect.Declared
+}
