@@ -19,7 +19,7 @@ import (
 //
 // unless it has nothing to change. An unfinished update is recorded on the host.
 // If a run is interrupted, the next run finishes that host,
-// including After and Gate, before it starts another.
+// including After and Gate, before it starts another, unless Serial takes all hosts at once.
 type Rolling struct {
 	Name   string  // required, and unique on a host; hosts with the same name are in the same update
 	Serial Batches // hosts at a time; nil means one; the first host's value applies

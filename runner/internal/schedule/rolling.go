@@ -20,7 +20,7 @@ func (st *stage) roll(ctx context.Context, seg segment, hosts []*converge.Host) 
 	finish := func(h *converge.Host) { updates[h].FinishIdle(ctx) }
 	st.fleet.InOrder(filter(idle, func(h *converge.Host) bool { return !updates[h].Resumed }), finish, st.countFailure)
 	st.each(1, filter(idle, func(h *converge.Host) bool { return updates[h].Resumed }), finish)
-	for _, batch := range st.split(seg.batches, serving) {
+	for _, batch := range st.splitUpdates(seg, serving, updates) {
 		st.stopIfDegraded(seg, hosts)
 		if st.stopped() {
 			st.each(converge.Forks, batch, func(h *converge.Host) { updates[h].Undrain(ctx) })
@@ -33,6 +33,18 @@ func (st *stage) roll(ctx context.Context, seg segment, hosts []*converge.Host) 
 	if len(idle)+len(serving) > 0 {
 		st.stopIfDegraded(seg, hosts)
 	}
+}
+
+// splitUpdates returns the hosts in batches. An interrupted host may be out of service, so no other starts before it
+// has passed its gate. The others then begin with the first size, which is often a trial of the new work. The exception
+// is an update of all hosts at once, whose hosts may need each other.
+func (st *stage) splitUpdates(seg segment, serving []*converge.Host, updates map[*converge.Host]*converge.Update) [][]*converge.Host {
+	if seg.batches.Size(0, len(st.hosts)) >= len(st.hosts) {
+		return st.split(seg.batches, serving)
+	}
+	resumed := filter(serving, func(h *converge.Host) bool { return updates[h].Resumed })
+	others := filter(serving, func(h *converge.Host) bool { return !updates[h].Resumed })
+	return slices.Concat(st.split(seg.batches, resumed), st.split(seg.batches, others))
 }
 
 // rank returns the hosts that have something to do, those in service in the order of

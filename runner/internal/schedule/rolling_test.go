@@ -62,6 +62,16 @@ func TestRollingUpdateTakesHostsInTurn(t *testing.T) {
 		r.rolling("abc", gated())
 		r.want("c:gate | b:update | b:gate | a:update | a:gate", "")
 	})
+	rule(t, "no other host shares a batch with an interrupted one, and the sizes start again", func(r *trial) {
+		r.on("ab", interrupted)
+		r.rolling("abcde", recipes.Rolling{Serial: recipes.Batches{recipes.Hosts(1), recipes.Hosts(3)}, Gate: gated().Gate})
+		r.want("a:update | a:gate | b:update | b:gate | c:update | c:gate | d:update e:update | d:gate e:gate", "")
+	})
+	rule(t, "an update of all hosts at once stays so after an interruption", func(r *trial) {
+		r.on("b", interrupted)
+		r.rolling("ab", recipes.Rolling{Serial: recipes.Batches{recipes.Percent(100)}, Gate: gated().Gate})
+		r.want("a:update b:update | a:gate b:gate", "")
+	})
 	rule(t, "idle hosts go first, all at once and without a gate", func(r *trial) {
 		r.config.Forks = 1
 		r.on("bc", ranks("free"))
