@@ -142,7 +142,8 @@ func (s Step) Tags(tags ...string) Step {
 }
 
 // IgnoreFailure lets the host go on if the task fails. The failure is reported as
-// rescued, and is part of the task's [Result].
+// rescued, and is part of the task's [Result]. In a recipe, a failed script still counts as a
+// change for [Step.Notify] and [Step.IfChanged], since it may have done part of its work.
 func (s Step) IgnoreFailure() Step {
 	return s.edit(func(*Work) error {
 		s.options.ignoreFailure = true

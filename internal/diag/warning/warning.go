@@ -38,6 +38,7 @@ const (
 	DuplicateKey         Name = "duplicate-key"
 	ExperimentalProvider Name = "experimental-provider"
 	FactCache            Name = "fact-cache"
+	FailedNotifier       Name = "failed-notifier"
 	FenceRace            Name = "fence-race"
 	FencingOff           Name = "fencing-off"
 	FilePermissions      Name = "file-permissions"
@@ -118,7 +119,7 @@ const (
 func Names() []Name {
 	return []Name{
 		AfterVariable, AnsibleDifference, AnsibleVersion, BastionKey, BeyondPlan, BrokenInclude, CAExpiry, ClusterOverride, CorosyncChange, DatabaseEncoding, DecimalMode,
-		DefaultMode, DefaultStatsPassword, DerivedDefault, DroppedScript, DuplicateKey, ExperimentalProvider, FactCache, FenceRace, FencingOff, FilePermissions,
+		DefaultMode, DefaultStatsPassword, DerivedDefault, DroppedScript, DuplicateKey, ExperimentalProvider, FactCache, FailedNotifier, FenceRace, FencingOff, FilePermissions,
 		FirewalldClients, FirewalldConflict, ForeignLink, FormerLogin, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, HAProxySharedPort, HostRecord,
 		IgnoredGoRole, IgnoredInventory, IgnoredPlugin, IgnoredSetting, InventoryProgram, IrreversibleChange,
 		Leftover, LeftoverHandler, LeftoverKept, LinkDown, LocalFile, LockHeld, MaintenanceMode, MissingHandler, MissingValue, MixedVersions, MoveRolledBack, NameResolution, NoCrashTest,

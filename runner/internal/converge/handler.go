@@ -1,9 +1,11 @@
 package converge
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -96,6 +98,32 @@ func (it *item) noteNotified() {
 	for _, m := range it.notify {
 		it.owner.handlers.setNotified(m, true)
 	}
+}
+
+// trackFailedNotifier warns of work that is only due because of a failed script. No probe tells whether that
+// has changed the host, so its markers stay, although its result is not a change.
+func (p plan) trackFailedNotifier(r report.Result) {
+	it := p.item
+	handlers := &it.owner.handlers
+	if (r == report.Failed || r == report.Rescued) && p.change.Always && it.mayHaveRun {
+		for _, m := range it.notify {
+			set(&handlers.failedBy, m.File(), cmp.Or(it.ofFlow, it.step).Mention())
+		}
+	}
+	m := it.marker()
+	if r != report.Changed || m == nil || m.IsUpdate() {
+		return
+	}
+	script := handlers.failedBy[m.File()]
+	delete(handlers.failedBy, m.File())
+	if script == "" || handlers.notified[m.File()] || it.leftBehind() != nil {
+		return
+	}
+	work := m.String()
+	if m.IsCondition() {
+		work = "the " + m.Name
+	}
+	it.host.events.WarnOf(it.owner.Name, warning.FailedNotifier.Labelf("%s has failed, but counts as a change for %s; for work that needs its success, use After", script, work))
 }
 
 // leftBehind returns the record that makes a handler or a conditional task of a recipe due, unless

@@ -33,6 +33,7 @@ type pendingHandlers struct {
 	unclaimed map[string]program.Record   // markers of earlier runs that no handler has claimed yet
 	notified  map[string]bool             // markers that a recipe has notified in this run
 	uncertain map[string]bool             // markers that a failed change may or may not have left
+	failedBy  map[string]string           // markers that a failed script has left, with its title
 	cleared   map[string]bool             // markers whose handler a recipe has run
 	removed   map[string]bool             // markers that [pendingHandlers.removalAfter] has removed
 

@@ -237,3 +237,32 @@ func TestPendingHandlerThatTheRunLacksIsNamed(t *testing.T) {
 		results: "a ok",
 	}})
 }
+
+func TestFailedScriptCountsAsAChangeWithAWarning(t *testing.T) {
+	const advice = "; for work that needs its success, use After"
+	failure := incidents{"apply a": {fails}}
+	play(t, []scenario{{
+		rule:    "for a handler",
+		work:    steps{script("a", ignored, notifies("h")), handler("h")},
+		on:      failure,
+		results: "a rescued, h changed",
+		warns:   "a has failed, but counts as a change for handler h" + advice,
+	}, {
+		rule:    "for a conditional task",
+		work:    steps{script("a", ignored, triggers("b")), script("b", conditional)},
+		on:      failure,
+		results: "a rescued, b changed",
+		warns:   "a has failed, but counts as a change for the condition of b" + advice,
+	}, {
+		rule:    "without one if another change needs the handler",
+		work:    steps{script("a", ignored, notifies("h")), differs("b", notifies("h")), handler("h")},
+		on:      failure,
+		results: "a rescued, b changed, h changed",
+	}, {
+		rule:    "or an earlier run does",
+		left:    "h",
+		work:    steps{script("a", ignored, notifies("h")), handler("h")},
+		on:      failure,
+		results: "a rescued, h changed",
+	}})
+}

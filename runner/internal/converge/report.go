@@ -95,6 +95,7 @@ func (p plan) report(r report.Result) {
 	h.conn.losses = 0
 	it.remember()
 	it.trackMarkers(r)
+	p.trackFailedNotifier(r)
 	h.fleet.readings.add(p)
 	if r == report.Changed {
 		h.fleet.restored.noteChanged(it)
