@@ -31,6 +31,8 @@ type check struct {
 	blockCalls   []blockCall // the calls in the blocks that it is in
 	mayHaveEnded error       // why the play may have ended for the host
 
+	doubtsHandlers bool // [call.mayNotifyAny] has run since the end of the last flush
+
 	inRunChanges []varChange // see [check.markUnknownInRun]
 }
 
@@ -152,12 +154,7 @@ func (c *call) mayInclude(o *outcome) {
 	if err != nil || c.comparesModes() && compareModes(c).argumentsDiffer() {
 		c.changeVars(func(s vars.State) vars.State { return s.WithUnknownTasks(unknown.Cause) })
 		c.check.mayEnd(&program.Waiting{Why: fmt.Errorf("it is not known what %s includes", unknown.Cause)})
-		c.addGoHandlerNames()
-		for i, h := range c.handlers {
-			if !h.isStandIn() {
-				c.handlers[i].maybe = cmp.Or[error](h.maybe, unknown)
-			}
-		}
+		c.mayNotifyAny(unknown)
 		c.mayAddHosts(program.Verdict{Waits: unknown, Source: c.source})
 		c.others.setPending(c.walker, &c.run.localPending)
 		c.run.reader.Log.NoteUnknownWork()
@@ -173,6 +170,22 @@ func (c *call) mayInclude(o *outcome) {
 		w.roles.finished = finished
 		return err
 	})
+}
+
+// mayNotifyAny accounts for tasks that cannot be read. A handler with such tasks does not repeat that for
+// the flush that it is in, which would then never end.
+func (c *call) mayNotifyAny(unknown jinja.Unknown) {
+	if c.scope.handler && c.check.doubtsHandlers {
+		return
+	}
+	c.check.doubtsHandlers = true
+	c.addGoHandlerNames()
+	for i, h := range c.handlers {
+		isRunning := c.scope.lastRun != nil && c.scope.lastRun.task == h.task
+		if !h.isStandIn() && !isRunning {
+			c.handlers[i].maybe = cmp.Or[error](h.maybe, unknown)
+		}
+	}
 }
 
 // markRolesUnknown makes the variables of roles unknown, because the play may or may not see them.

@@ -206,6 +206,12 @@ func (w *walker) flush(sc *scope, last bool) error {
 				return err
 			}
 		}
+		if pass >= min(len(w.handlers), maxPasses) { // a longer chain is a circle, which real results may well end
+			w.handlers.dropDoubts()
+		}
+	}
+	if w.check != nil {
+		w.check.doubtsHandlers = false
 	}
 	warnOfOtherChoices(w, ran)
 	warnOfRivals(w, sc, ran)
@@ -213,4 +219,13 @@ func (w *walker) flush(sc *scope, last bool) error {
 		return w.handlers.dropWithdrawn(w)
 	}
 	return nil
+}
+
+// dropDoubts takes back the notifications that a check is not sure of. A flush does not run conditions, so they keep theirs.
+func (hs handlerSet) dropDoubts() {
+	for i, h := range hs {
+		if h.due() {
+			hs[i].maybe = nil
+		}
+	}
 }
