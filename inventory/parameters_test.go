@@ -2,6 +2,7 @@ package inventory
 
 import (
 	"errors"
+	"fmt"
 	"testing"
 )
 
@@ -63,5 +64,22 @@ func TestPartOfAMappingInINI(t *testing.T) {
 	}
 	if err := inv.Parameters("r", &r); err != nil || r.VIP != "x" || r.NIC != "eth0" || r.Inner.A != 1 || r.Inner.B != 2 {
 		t.Errorf("%+v, %v", r, err)
+	}
+}
+
+func TestParametersLeaveOutOmit(t *testing.T) {
+	const hosts = `[r]
+a
+[r:vars]
+r={'port': '{{ omit }}', 'ids': ['{{ omit }}', 1], 'env': {'k': '{{ omit }}', 'l': 'v'}, 'list': '{{ [omit, 2] }}', 'any': {'k': ['{{ omit }}'], 'l': '{{ omit }}'}}`
+	into := struct {
+		Port      int
+		IDs, List []int
+		Env       map[string]string
+		Any       any
+	}{Port: 80}
+	err := loadText(t, hosts).Parameters("r", &into)
+	if got := fmt.Sprint(into); err != nil || got != "{80 [1] [2] map[l:v] map[k:[]]}" {
+		t.Errorf("got %s, %v", got, err)
 	}
 }

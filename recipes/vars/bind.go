@@ -12,7 +12,9 @@ import (
 // Bind sets the fields of a struct from the variables that a template would see, which include
 // facts and Ansible's own. The values that the fields have are their defaults, and the templates in
 // variables can refer to them. As in Ansible, a variable replaces its default whole, and so does
-// null, which makes the field zero. Secrets are masked in all output.
+// null, which makes the field zero. A variable that is omit counts as not set, so the field keeps
+// its default. The role's templates see that too, except that omit stays in the place of a zero value
+// other than false. Within a list or a mapping, omit leaves out the item. Secrets are masked in all output.
 //
 // A value is converted if nothing is lost: "8080" fits an int, yes a bool, and "0644" an
 // fs.FileMode. A string gets the text that Jinja would print. Value sources such as {env: NAME} are read.

@@ -295,3 +295,73 @@ func TestRebindFollowsWhatTheRoleHasAssigned(t *testing.T) {
 		})
 	}
 }
+
+func TestOmitCountsAsNotSet(t *testing.T) {
+	const omit = "'{{ unset | default(omit) }}'"
+	const defaults = "80 true 80/tcp [a] map[] <nil>|80 80/tcp"
+	for _, c := range []struct {
+		host
+		want string
+	}{
+		{host{}, defaults},
+		{host{variables: "port: " + omit + ", tls: " + omit + ", names: " + omit + ", limit: " + omit}, defaults},
+		{host{variables: "port: " + omit + ", rule: " + omit}, defaults},
+		{host{variables: "port: 1", extra: `{"port": "{{ omit }}"}`}, defaults},
+		{host{variables: "port: 1, rule: " + omit}, "1 true 1/tcp [a] map[] <nil>|1 1/tcp"},
+		{host{variables: "port: null"}, "0 true /tcp [a] map[] <nil>| /tcp"},
+		{host{variables: "names: [x, " + omit + "], env: {k: " + omit + ", l: v}"}, "80 true 80/tcp [x] map[l:v] <nil>|80 80/tcp"},
+	} {
+		c.expect(t, c.want, func(h *recipes.Host) (string, error) {
+			s := struct {
+				vars.Flat
+				Port  int
+				TLS   bool
+				Rule  string `default:"{{ port }}/tcp"`
+				Names []string
+				Env   map[string]string
+				Limit *int
+			}{Port: 80, TLS: true, Names: []string{"a"}}
+			if err := vars.Bind(h, &s); err != nil {
+				return "", err
+			}
+			vars.Rebind(h, &s)
+			return fmt.Sprintf("%v %v %v %v %v %v|", s.Port, s.TLS, s.Rule, s.Names, s.Env, s.Limit) + vars.Eval[string](h, "{{ port }} {{ rule }}", &s), nil
+		})
+	}
+	host{variables: "user: " + omit}.expect(t, "error: user: it is required, but not set", func(h *recipes.Host) (string, error) {
+		return "", vars.Bind(h, &struct {
+			vars.Flat
+			User string `hrun:"required"`
+		}{})
+	})
+}
+
+func TestOmitStaysInThePlaceOfZero(t *testing.T) {
+	host{variables: "uid: '{{ omit }}', tls: '{{ omit }}'"}.expect(t, "[] false", func(h *recipes.Host) (string, error) {
+		s := struct {
+			vars.Flat
+			UID int
+			TLS bool
+		}{}
+		err := vars.Bind(h, &s)
+		return fmt.Sprint(vars.Eval[[]int](h, "{{ [uid] }}", &s), vars.When(h, "tls", &s)), err
+	})
+}
+
+func TestRebindFollowsOmit(t *testing.T) {
+	host{variables: "port: '{{ 443 if tls else omit }}'"}.expect(t, "80 443 80", func(h *recipes.Host) (string, error) {
+		s := struct {
+			vars.Flat
+			Port int
+			TLS  bool
+		}{Port: 80}
+		err := vars.Bind(h, &s)
+		got := fmt.Sprint(s.Port)
+		for range 2 {
+			s.TLS = !s.TLS
+			vars.Rebind(h, &s)
+			got += fmt.Sprint(" ", s.Port)
+		}
+		return got, err
+	})
+}

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/secret"
@@ -137,7 +138,7 @@ func (d *decoder) decode(n value.Node, into reflect.Value, name string) {
 			return
 		case reflect.Interface:
 			if into.NumMethod() == 0 {
-				if value := n.Plain(name, false); value != nil {
+				if value := withoutOmitted(n).Plain(name, false); value != nil {
 					into.Set(reflect.ValueOf(value))
 				}
 				return
@@ -261,8 +262,9 @@ func (d *decoder) decodeMap(n value.Node, into reflect.Value, name string) {
 	for _, e := range n.Pairs {
 		key, val := reflect.New(into.Type().Key()).Elem(), reflect.New(into.Type().Elem()).Elem()
 		d.decode(value.Node{Place: e.Place, Kind: value.Verbatim, Text: e.Key}, key, join(name, e.Key))
-		d.decode(e.Value, val, join(name, e.Key))
-		filled.SetMapIndex(key, val)
+		if d.decodeItem(e.Value, val, join(name, e.Key)) {
+			filled.SetMapIndex(key, val)
+		}
 	}
 	into.Set(filled)
 }
@@ -273,10 +275,40 @@ func (d *decoder) decodeSlice(n value.Node, into reflect.Value, name string) {
 		return
 	}
 	filled := reflect.MakeSlice(into.Type(), len(n.Items), len(n.Items))
+	kept := 0
 	for i, item := range n.Items {
-		d.decode(item, filled.Index(i), fmt.Sprintf("%s[%d]", name, i))
+		if d.decodeItem(item, filled.Index(kept), fmt.Sprintf("%s[%d]", name, i)) {
+			kept++
+		}
 	}
-	into.Set(filled)
+	into.Set(filled.Slice3(0, kept, kept))
+}
+
+// decodeItem decodes a value of a list or a map. It reports false for omit, which leaves the item out.
+func (d *decoder) decodeItem(n value.Node, into reflect.Value, name string) (kept bool) {
+	n, ok := d.evaluated(n, into, name)
+	if isOmitted(n) && !d.exact {
+		return false
+	}
+	if ok {
+		d.decode(n, into, name)
+	}
+	return true
+}
+
+func isOmitted(n value.Node) bool { return n.Form == value.Omitted }
+
+// withoutOmitted returns an evaluated node without the items and keys that are omit, at any depth.
+func withoutOmitted(n value.Node) value.Node {
+	n.Items = slices.DeleteFunc(slices.Clone(n.Items), isOmitted)
+	for i, item := range n.Items {
+		n.Items[i] = withoutOmitted(item)
+	}
+	n.Pairs = slices.DeleteFunc(slices.Clone(n.Pairs), func(e value.Entry) bool { return isOmitted(e.Value) })
+	for i, e := range n.Pairs {
+		n.Pairs[i].Value = withoutOmitted(e.Value)
+	}
+	return n
 }
 
 func join(outer, inner string) string {

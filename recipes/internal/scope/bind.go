@@ -34,7 +34,8 @@ func memoryOf(h *recipes.Host) *memory {
 type binding struct {
 	field decode.FlatField
 	declaration
-	old *portsource.Source // see [port]
+	initial reflect.Value      // a copy of the field from before it was bound
+	old     *portsource.Source // see [port]
 
 	deferred []error        // what is wrong with the variable, for [Scope.Need]
 	inexact  bool           // its only fault is that the field cannot have its value
@@ -45,6 +46,8 @@ type binding struct {
 	value  value.Node // of the variable, evaluated
 	opened bool       // it has a value source, which templates do not read
 	left   value.Node // the field's value afterwards
+
+	omitted bool // the variable is omit, so the field has its default
 }
 
 // bindingOf returns the binding of a field, or of the one that it may be a copy of, or nil.
@@ -80,14 +83,16 @@ func (s *Scope) Bind(fields []decode.FlatField) error {
 			return err
 		}
 		d.addTo(&r, f)
-		all[i] = &binding{field: f, declaration: d, old: s.old}
+		all[i] = &binding{field: f, declaration: d, initial: reflect.New(f.Value.Type()).Elem(), old: s.old}
+		all[i].initial.Set(f.Value)
 	}
 	others := func() []string {
 		return slices.DeleteFunc(s.host.Vars.Names(), func(name string) bool { return hasField(fields, name) })
 	}
+	var read []vars.Access
 	bindAll := func() (faults []error) {
 		view := s.View(r)
-		var read []vars.Access
+		read = nil
 		view.Observe(func(a vars.Access) { read = append(read, a) })
 		found := make([][]decode.Fault, len(all))
 		for i, b := range all {
@@ -100,6 +105,14 @@ func (s *Scope) Bind(fields []decode.FlatField) error {
 		return faults
 	}
 	faults := bindAll()
+	for range all { // a default may be derived from another
+		defaults := s.omittedDefaults(all, read)
+		if defaults == nil || reflect.DeepEqual(defaults, r.Locals) {
+			break
+		}
+		r.Locals = defaults
+		faults = bindAll()
+	}
 	r.Secrets = s.conceal(fields)
 	failed := faults != nil || slices.ContainsFunc(all, func(b *binding) bool { return b.deferred != nil })
 	if failed && r.Secrets != nil {
@@ -114,6 +127,31 @@ func (s *Scope) Bind(fields []decode.FlatField) error {
 	return errors.Join(faults...)
 }
 
+// omittedDefaults returns the values of the fields whose variables are omit, or nil unless a template has read one.
+func (s *Scope) omittedDefaults(all []*binding, read []vars.Access) *jinja.Dict {
+	defaults := &jinja.Dict{}
+	isRead := false
+	for _, b := range all {
+		if !b.showsDefault() {
+			continue
+		}
+		n, _ := decode.Encode(b.field.Value, b.value) // as in Bind
+		v, _ := s.run.Plain(n)                        // it has no templates
+		defaults.Set(b.field.Name, v)
+		isRead = isRead || slices.ContainsFunc(read, func(a vars.Access) bool { return a.Name == b.field.Name })
+	}
+	if !isRead {
+		return nil
+	}
+	return defaults
+}
+
+// showsDefault reports whether templates get the field's default in the place of omit. A role may pass
+// the variable on to a module, which must not take a mere zero, such as the ID of root, for a choice.
+func (b *binding) showsDefault() bool {
+	return b.omitted && b.found && (b.written || !b.initial.IsZero() || b.initial.Kind() == reflect.Bool)
+}
+
 // Rebind evaluates the templates of bound and unchanged fields again, in a view that has the changed ones.
 func (s *Scope) Rebind(view *vars.View, fields []decode.FlatField) error {
 	var faults []error
@@ -122,12 +160,21 @@ func (s *Scope) Rebind(view *vars.View, fields []decode.FlatField) error {
 		if old == nil || changed || old.opened || f.Assigned() {
 			continue
 		}
-		if n, found, err := view.Declaration(f.Name); err == nil && (!found || !n.HasTemplate()) {
+		own := view
+		if old.omitted { // the view has the default in the place of its template
+			r, err := s.Rank(fields)
+			if err != nil {
+				return err
+			}
+			r.Locals.Delete(f.Name)
+			own = s.View(r)
+		}
+		if n, found, err := own.Declaration(f.Name); err == nil && (!found || !n.HasTemplate()) && !old.omitted {
 			continue
 		}
-		b := &binding{field: f, declaration: old.declaration, old: old.old, loop: old.loop, doubt: old.doubt}
+		b := &binding{field: f, declaration: old.declaration, initial: old.initial, old: old.old, loop: old.loop, doubt: old.doubt}
 		f.Value.SetZero()
-		faults = append(faults, b.report(s.bind(view, b, func() []string { return nil }))...)
+		faults = append(faults, b.report(s.bind(own, b, func() []string { return nil }))...)
 		b.left, _ = decode.Encode(f.Value, value.Node{}) // as in Bind
 		s.bindings[f.Name] = append(s.bindings[f.Name], b)
 	}
@@ -169,10 +216,16 @@ func (s *Scope) bind(view *vars.View, b *binding, others func() []string) []deco
 	}
 	n, found, err := view.Declaration(f.Name)
 	own := found && b.defined && reflect.DeepEqual(n, b.node)
-	b.found = found
-	if found && err == nil && !lazy {
+	if found && err == nil && !lazy && !b.omitted {
 		b.value, err = view.Final(f.Name, n)
+		b.omitted = err == nil && b.isOmit() && !s.exact && !s.Incomplete // a port refuses it
 	}
+	if b.omitted {
+		n = b.node
+		own = b.defined
+		found, err = b.takeDefault(view)
+	}
+	b.found = found
 	switch {
 	case s.Incomplete && (err != nil || n.HasTemplate() || f.OfAnsible()):
 		return nil
@@ -196,6 +249,18 @@ func (s *Scope) bind(view *vars.View, b *binding, others func() []string) []deco
 		b.opened = b.opened || n.IsSource() && !encrypted
 		return s.run.Open(n)
 	})
+}
+
+func (b *binding) isOmit() bool { return b.value.Form == value.Omitted }
+
+// takeDefault treats the variable as not set, and reports whether the field has a default.
+func (b *binding) takeDefault(view *vars.View) (found bool, err error) {
+	b.field.Value.Set(b.initial)
+	b.value = b.node
+	if b.written {
+		b.value, err = view.Final(b.field.Name, b.node)
+	}
+	return b.defined && !b.isOmit(), err
 }
 
 // Eval sets a settable value from a template, as [Scope.Bind] would.

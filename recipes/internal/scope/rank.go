@@ -182,6 +182,11 @@ func (s *Scope) rank(r *vars.Ranked, f decode.FlatField) (own ownValue, ok bool,
 	case b != nil:
 		b.addTo(r, f)
 		own.included = b.isIncluded()
+		if !changed && b.showsDefault() {
+			own.local = true
+			like = b.value
+			break
+		}
 		if !changed && !b.opened && (b.found || !f.Assigned()) {
 			return own, false, nil
 		}
