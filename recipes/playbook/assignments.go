@@ -1,11 +1,14 @@
 package playbook
 
 import (
+	"os"
+	"path/filepath"
 	"reflect"
 	"slices"
 
 	ansible "github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/recipes/internal/captured"
 )
 
 // assignments records what a Go role has assigned by the time that it adds each step. The play gets
@@ -47,4 +50,64 @@ func (a *assignments) before(steps []*program.Step) map[*program.Step]*ansible.R
 		rest = rest[n:]
 	}
 	return all
+}
+
+// afterCall records what one call of a function of Host.After assigns.
+type afterCall struct {
+	assignments
+	assigned func() (ansible.Ranked, error) // so far
+}
+
+func (b *building) startCall() *afterCall {
+	if b.scope == nil { // On has failed
+		return &afterCall{assigned: func() (ansible.Ranked, error) { return ansible.Ranked{}, nil }}
+	}
+	start, _ := b.scope.Rank(b.bound) // an error that lasts shows after the call
+	return &afterCall{assigned: func() (ansible.Ranked, error) { return b.scope.AssignedSince(start, b.bound) }}
+}
+
+func (c *afterCall) note(step program.Caller) {
+	values, err := c.assigned()
+	if err == nil { // the end of the call reports it
+		c.add(step, values)
+	}
+}
+
+// mayAssign implements [interp.GoWork.MayAssign].
+func (b *building) mayAssign(s *program.Step) (names []string) {
+	if s.Branch.KeepsNothing || s.Caller.InHrun() {
+		return nil
+	}
+	at := b.role.placeOf(s)
+	b.role.running.Lock()
+	defer b.role.running.Unlock()
+	fn := b.role.afterFunctions(at.File)[at.Line]
+	for _, f := range b.bound {
+		if fn.MaySet(f.Field.Name) {
+			names = append(names, f.Name)
+		}
+	}
+	return names
+}
+
+// afterFunctions returns those of a source file by their lines, or none if it cannot be read.
+func (r *goRole) afterFunctions(file string) map[int]captured.Function {
+	known, ok := r.sources.Load(file)
+	if ok {
+		return known.(map[int]captured.Function)
+	}
+	siblings := func() (all [][]byte) {
+		entries, _ := os.ReadDir(filepath.Dir(file))
+		for _, e := range entries {
+			if filepath.Ext(e.Name()) == ".go" && e.Name() != filepath.Base(file) {
+				text, _ := os.ReadFile(filepath.Join(filepath.Dir(file), e.Name()))
+				all = append(all, text)
+			}
+		}
+		return all
+	}
+	text, _ := os.ReadFile(file)
+	functions := captured.Parse(text, siblings).Functions()
+	r.sources.Store(file, functions)
+	return functions
 }

@@ -53,6 +53,7 @@ type goRole struct {
 
 	declared ansible.Ranked
 	places   sync.Map // by [program.Caller]
+	sources  sync.Map // see [goRole.afterFunctions]
 }
 
 // goRoles returns those that are compiled into the program, by their directories.
@@ -120,7 +121,9 @@ type building struct {
 	running     *recipes.Host // while the role's On runs
 	assignments assignments
 	assigned    ansible.Ranked
-	atEnd       []func() // called once the role has returned
+	scope       *scope.Scope // of the host, once On has returned
+	after       *afterCall   // while a function of Host.After runs
+	atEnd       []func()     // called once the role has returned
 }
 
 type buildingKey struct{}
@@ -162,7 +165,7 @@ func (b *building) run(a interp.Arrival, role recipes.Role, secrets recipes.Secr
 			b.ended = protect(func() error { return role.On(h) })
 			b.running = nil
 			if b.ended != nil && b.port != nil { // as the original had when it got to the task that fails
-				b.assigned, _ = b.assignedNow(h, false)
+				b.assigned, _ = b.assignedNow(h)
 			}
 			if b.ended != nil {
 				return b.ended
@@ -187,24 +190,31 @@ func (b *building) finish(h *recipes.Host) (err error) {
 	for _, f := range b.atEnd {
 		f()
 	}
-	b.assigned, err = b.assignedNow(h, !b.arrival.Lenient)
+	b.scope, err = scope.Of(h)
+	if err != nil {
+		return err
+	}
+	b.assigned, err = b.scope.Assigned(b.bound, !b.arrival.Lenient)
 	return err
 }
 
-func (b *building) assignedNow(h *recipes.Host, ended bool) (ansible.Ranked, error) {
+func (b *building) assignedNow(h *recipes.Host) (ansible.Ranked, error) {
 	sc, err := scope.Of(h)
 	if err != nil {
 		return ansible.Ranked{}, err
 	}
-	return sc.Assigned(b.bound, ended)
+	return sc.Assigned(b.bound, false)
 }
 
 // noteAssigned is called before the role adds a step.
 func (b *building) noteAssigned(step program.Caller) {
+	if b.after != nil {
+		b.after.note(step)
+	}
 	if b.running == nil || b.arrival.Lenient {
 		return
 	}
-	if values, err := b.assignedNow(b.running, false); err == nil { // finish reports it
+	if values, err := b.assignedNow(b.running); err == nil { // finish reports it
 		b.assignments.add(step, values)
 	}
 }
@@ -242,6 +252,7 @@ func (r *goRole) Build(a interp.Arrival) (*interp.GoWork, error) {
 	}
 	faults := b.run(a, role, r.outer.Secrets)
 	work := &interp.GoWork{Assigned: b.assigned, Warnings: b.play.Warnings, Tags: b.tagsOf, Place: r.placeOf, YAML: b.yamlOf, Expand: b.expand}
+	work.MayAssign = b.mayAssign
 	work.HoldsFile = b.holdsFile
 	work.Caches = b.caches
 	work.ReadPaths = b.readPaths
@@ -309,15 +320,22 @@ func withOneFlush(steps []*program.Step) []*program.Step {
 	return slices.DeleteFunc(steps, func(s *program.Step) bool { return s.Kind == program.Handler && s.Marker.Name != flushes })
 }
 
-func (b *building) expand(branch *program.Branch, r program.Result, a interp.Arrival) (e program.Expansion, err error) {
+func (b *building) expand(branch *program.Branch, r program.Result, a interp.Arrival) (e interp.GoExpansion, err error) {
 	b.role.running.Lock()
 	defer b.role.running.Unlock()
 	b.walk.View, b.arrival = a.View, a
+	call := b.startCall()
+	b.after = call
 	err = protect(func() (err error) {
-		e, err = branch.Expand(r)
+		e.Expansion, err = branch.Expand(r)
 		return err
 	})
+	b.after = nil
 	e.Steps = withOneFlush(e.Steps)
+	if err == nil {
+		e.Assigned, err = call.assigned()
+		e.AssignedBefore = call.before(e.Steps)
+	}
 	if b.port != nil && err == nil {
 		err = b.port.applyDefaults(a, e.Steps)
 	}

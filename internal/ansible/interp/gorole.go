@@ -83,7 +83,10 @@ type GoWork struct {
 	Tags   func(*program.Step) [][]string
 	YAML   func(*program.Step) *GoYAML // of a flow or a handler; nil for others
 	Place  func(*program.Step) value.Place
-	Expand func(*program.Branch, program.Result, Arrival) (program.Expansion, error)
+	Expand func(*program.Branch, program.Result, Arrival) (GoExpansion, error)
+
+	// MayAssign returns the variables that the function of a branch may assign, as far as its source shows.
+	MayAssign func(*program.Step) []string
 
 	// HoldsFile reports whether the source shows that one of Steps or Handlers uses a local file which the role has read.
 	// It ignores those of ReadPaths that are unchanged.
@@ -94,6 +97,15 @@ type GoWork struct {
 	ReadPaths   func() []string
 	SourceDirs  func() []string
 	ListedAfter func(earlier, line string) bool
+}
+
+// GoExpansion is what one call of a function of Host.After wants.
+type GoExpansion struct {
+	program.Expansion
+
+	// As in [GoWork], but only what this call has changed.
+	Assigned       vars.Ranked
+	AssignedBefore map[*program.Step]*vars.Ranked
 }
 
 // NotCompiledError says that a playbook uses a Go role that the program lacks.
@@ -286,9 +298,9 @@ func runGoRole(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 	c.followUp = func(w *walker) error {
 		w.handlers.declare(w, role, extend(handlers, t.conditions...))
 		assign := func(w *walker) error {
-			if edits := vars.Record(nil, work.Assigned.Assign); doubt == nil && len(edits) > 0 {
-				w.changeVars(work.Assigned.Assign)
-			} else if doubt != nil {
+			if doubt == nil {
+				t.assign(w, work.Assigned)
+			} else {
 				for name := range work.Assigned.Set.All {
 					w.markUnknown([]string{name.(string)}, doubt.Cause)
 				}

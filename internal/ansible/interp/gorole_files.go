@@ -116,7 +116,7 @@ func (t *takenBranch) expand(work *GoWork, branch *program.Branch, r program.Res
 	if isUnknown(err) {
 		t.added.answers.Doubt = errIncomplete
 	}
-	return e, err
+	return e.Expansion, err
 }
 
 func (b *builtSteps) rewind(a Arrival) {

@@ -58,6 +58,9 @@ type translator struct {
 	at      string                   // the role's position
 	built   *builtSteps              // nil unless the steps are applied
 
+	depth          int                            // how many functions of Host.After lead to the steps
+	assignedBefore map[*program.Step]*vars.Ranked // of the work, or of the innermost of those
+
 	section    section
 	seen       map[value.Place]*turns
 	conditions []*project.Task  // see [translator.condition]
@@ -70,7 +73,8 @@ func (w *walker) translator(work *GoWork, sc *scope) *translator {
 	filter := w.filter
 	return &translator{
 		run: w.run, work: work, role: sc.role(), at: fmt.Sprint(w.placeOf(sc)), seen: map[value.Place]*turns{},
-		selects: func(tags []string) bool { return filter.Selects == nil || filter.Selects(extend(inherited, tags...)) },
+		assignedBefore: work.AssignedBefore,
+		selects:        func(tags []string) bool { return filter.Selects == nil || filter.Selects(extend(inherited, tags...)) },
 	}
 }
 
@@ -128,7 +132,7 @@ func (t *translator) tasks(steps []*program.Step, follow [][]string) (list []*pr
 // start returns a task with the keywords that stand for a step's options.
 func (t *translator) start(s *program.Step, follow [][]string) *project.Task {
 	task := &project.Task{}
-	code := &goStep{Step: s, of: t, follow: follow, assigned: t.work.AssignedBefore[s], section: t.section}
+	code := &goStep{Step: s, of: t, follow: follow, assigned: t.assignedBefore[s], section: t.section}
 	task.Name = cmp.Or(t.work.Names[s], plain(s.Title))
 	task.Place = t.work.Place(s)
 	task.Code = code
@@ -331,13 +335,4 @@ func writtenHandler(task *project.Task, y *GoYAML) *project.Task {
 		h.Name = task.Name
 	}
 	return &h
-}
-
-// assignFor gives the host the variables that the role had assigned when it added a step.
-func (w *walker) assignFor(code *goStep) {
-	for _, assigned := range []*vars.Ranked{code.assigned, code.own} {
-		if assigned != nil && len(vars.Record(nil, assigned.Assign)) > 0 {
-			w.changeVars(assigned.Assign)
-		}
-	}
 }

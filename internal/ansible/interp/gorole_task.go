@@ -6,6 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/hosttask/uncounted"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -188,7 +189,11 @@ func runBranch(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 	t.conditions = nil
 	t.imported = project.Included{}
 	t.err = nil
+	t.depth++
+	t.assignedBefore = nil
+	unsure := c.unsureAssignments(code)
 	var list []*project.Task
+	var assigned vars.Ranked
 	for _, r := range results {
 		a := c.firstArrival()
 		e, err := t.work.Expand(code.Branch, r, a)
@@ -200,6 +205,13 @@ func runBranch(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 		}
 		for _, text := range e.Warnings {
 			c.notice(text)
+		}
+		c.run.vars.Mask(e.Assigned)
+		if unsure == nil {
+			assigned = e.Assigned
+			t.assignedBefore = e.AssignedBefore
+		} else {
+			unsure.names = append(unsure.names, assignedNames(e.Assigned)...)
 		}
 		t.built = c.watchBranch(code, r, a, e.Steps)
 		if err := t.built.checkBranch(c); err != nil {
@@ -225,7 +237,19 @@ func runBranch(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 				h.maybe = *c.outer.reachUnknown
 			}
 		}
-		return run(w)
+		unsure.mark(w, &t)
+		assign := func(w *walker) error {
+			t.assign(w, assigned)
+			unsure.mark(w, &t) // a step in YAML brings its own values
+			return nil
+		}
+		done := w.pushContinuation(assign)
+		err := run(w)
+		done()
+		if err == nil || err == errEndRole {
+			_ = assign(w) // which never fails
+		}
+		return err
 	}
 	return nil, nil
 }

@@ -155,6 +155,30 @@ func (s *Scope) Rank(fields []decode.FlatField) (vars.Ranked, error) {
 	return r, nil
 }
 
+// AssignedSince returns what the fields have been assigned since an earlier result of [Scope.Rank].
+func (s *Scope) AssignedSince(start vars.Ranked, fields []decode.FlatField) (vars.Ranked, error) {
+	now, err := s.Rank(fields)
+	if err != nil {
+		return vars.Ranked{}, err
+	}
+	changed := vars.Ranked{Set: &jinja.Dict{}, Included: now.Included, Secrets: now.Secrets}
+	changed.Included.Pairs = slices.DeleteFunc(changed.Included.Pairs, func(e value.Entry) bool {
+		return slices.ContainsFunc(start.Included.Pairs, func(old value.Entry) bool { return reflect.DeepEqual(e, old) })
+	})
+	for _, f := range fields {
+		old, wasSet := start.Set.Lookup(f.Name)
+		v, isSet := now.Set.Lookup(f.Name)
+		if wasSet && !isSet { // it is back at the value that it was bound to
+			n, _ := decode.Encode(f.Value, value.Node{}) // as in Bind
+			v, _ = s.run.Plain(n)                        // it has no templates
+		}
+		if wasSet != isSet || !reflect.DeepEqual(v, old) {
+			changed.Set.Set(f.Name, v)
+		}
+	}
+	return changed, nil
+}
+
 // ownValue is a value from Go that takes the place of a variable's.
 type ownValue struct {
 	name       string
