@@ -52,6 +52,16 @@ func (a *assignments) before(steps []*program.Step) map[*program.Step]*ansible.R
 	return all
 }
 
+// inputs returns [interp.GoWork.Inputs].
+func (b *building) inputs() (names []string) {
+	for _, f := range b.bound {
+		if b.port == nil && !f.Assigned() {
+			names = append(names, f.Name)
+		}
+	}
+	return names
+}
+
 // afterCall records what one call of a function of Host.After assigns.
 type afterCall struct {
 	assignments

@@ -1,11 +1,14 @@
 package playbook_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/command"
 )
 
@@ -80,5 +83,46 @@ tasks:
   - {name: conf, debug: {msg: "{{ app_conf }}"}}`))
 	if got := l.results(); !strings.HasSuffix(got, "port=ok name=waiting conf=waiting") {
 		t.Errorf("the check has reported %s", got)
+	}
+}
+
+func TestWarningOfAValueFromTheRolesEarlierUse(t *testing.T) {
+	const first = "\ntasks:\n  - import_role: {name: app}\n  - "
+	for name, c := range map[string]struct {
+		then, log string
+		warns     bool
+	}{
+		"derived":      {"{include_role: {name: app}, vars: {app_port: 81}}", "n80 x n80 xx", true},
+		"parameter":    {"{include_role: {name: app}, vars: {app_name: own}}", "n80 x own xx", false},
+		"set_fact":     {"set_fact: {app_name: own}\n  - include_role: {name: app}", "n80 x own xx", false},
+		"another role": {"include_role: {name: other}", "n80 x n80 xx", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a")
+			for _, dir := range []string{"roles/app", "roles/other"} {
+				l.goRole(dir, func(h *recipes.Host, s *appState) error {
+					if s.Name == "one" {
+						s.Name = fmt.Sprint("n", s.Port)
+					}
+					s.Conf += "x"
+					s.log(h, s.Name+" "+s.Conf)
+					return nil
+				})
+			}
+			b := l.play(first + c.then)
+			for _, run := range []func(...recipes.Recipe) runner.Result{l.check, l.apply} {
+				run(b)
+				var warnings string
+				for _, e := range l.events {
+					if e.Kind == report.Warning {
+						warnings += e.Warning
+					}
+				}
+				if strings.Contains(warnings, "gets app_name from its own earlier use") != c.warns || strings.Contains(warnings, "app_conf") {
+					t.Errorf("the warnings are %q", warnings)
+				}
+			}
+			l.expect(l.read("a/log"), c.log)
+		})
 	}
 }

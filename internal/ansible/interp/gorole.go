@@ -75,6 +75,10 @@ type GoWork struct {
 	AssignedBefore map[*program.Step]*vars.Ranked // the part of Assigned that precedes a step
 	Names          map[*program.Step]string       // in the place of their titles
 
+	// Inputs are the variables that the role binds without saying that it assigns them. A port has none, since
+	// it assigns as its YAML did.
+	Inputs []string
+
 	CannotStart error // the run starts at a task of the role that has no step
 	Refused     bool  // the error is a port's own, so the original role would not have failed here
 
@@ -282,6 +286,7 @@ func runGoRole(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	c.warnOfOwnValues(work, a)
 	t := c.translator(work, c.scope)
 	t.built = c.watchRole(work, a, seen)
 	list := t.tasks(work.Steps, nil)

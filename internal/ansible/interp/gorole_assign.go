@@ -1,9 +1,11 @@
 package interp
 
 import (
+	"reflect"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/value"
 )
@@ -64,6 +66,49 @@ func (t *translator) give(w *walker, all vars.Ranked) {
 	current.Included.Pairs = slices.DeleteFunc(slices.Clone(all.Included.Pairs), func(e value.Entry) bool { return w.late.outdates(t, e.Key) })
 	if len(assignedNames(current)) > 0 {
 		w.changeVars(current.Assign)
+		t.noteAssigned(w, current.Set)
+	}
+}
+
+// goAssignment is a value that the Go role in some directory has given a variable.
+type goAssignment struct {
+	dir   string
+	value any
+}
+
+func (t *translator) noteAssigned(w *walker, set *jinja.Dict) {
+	if w.ahead != nil || t.role == nil {
+		return
+	}
+	w.run.with(w.host, func(h *hostState) {
+		if h.goAssigned == nil {
+			h.goAssigned = map[string]goAssignment{}
+		}
+		for name, v := range set.All {
+			h.goAssigned[name.(string)] = goAssignment{t.role.Dir, v}
+		}
+	})
+}
+
+// warnOfOwnValues warns of each input that has its value from an earlier use of the role. That may be a default
+// for other parameters, but the role may also add to it on purpose, so the value has to stay.
+func (c *call) warnOfOwnValues(work *GoWork, a Arrival) {
+	role := c.scope.role()
+	for _, name := range work.Inputs {
+		v, isSet := c.state.Set(name)
+		if !isSet {
+			continue
+		}
+		var last goAssignment
+		c.run.with(c.host, func(h *hostState) { last = h.goAssigned[name] })
+		if last.dir != role.Dir || !reflect.DeepEqual(last.value, v) {
+			continue
+		}
+		_, outranked := a.View(vars.Ranked{}).Outranked(name)
+		if !outranked {
+			c.notice(warning.DerivedDefault.Labelf("the role %s gets %s from its own earlier use, since a field that it assigns lasts like set_fact; "+
+				"derive a default in a local variable, or give the field the tag `hrun:\"assigned\"` if the value is meant to last", fullName(role), name))
+		}
 	}
 }
 

@@ -126,7 +126,8 @@ type hostState struct {
 	logins logins               // check mode
 	shell  inventory.Connection // of its latest task; see call_login.go
 
-	goFacts map[string]string // see [Arrival.Facts]
+	goFacts    map[string]string       // see [Arrival.Facts]
+	goAssigned map[string]goAssignment // the latest for each variable
 }
 
 // New returns a run without plays.
