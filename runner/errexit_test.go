@@ -114,6 +114,7 @@ func TestSetEEndsAnyOtherScript(t *testing.T) {
 			hd.Rolling = &recipes.Rolling{Name: "update", After: []tasks.Task{command.Run{Name: "after", Script: "true"}}}
 			h.DoThen(other, hd)
 		},
+		"probe after a change": func(h *recipes.Host, s sh.Script, path string) { h.Do(ownProbe{path, s}) },
 		"rank": func(h *recipes.Host, s sh.Script, _ string) {
 			h.RollingUpdate(&recipes.Rolling{Name: "update", Rank: s})
 			h.Do(other)
@@ -130,4 +131,21 @@ func TestSetEEndsAnyOtherScript(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) { expectStop(t, role) })
 	}
+}
+
+// ownProbe is a task of a user that creates a file, and whose probe has a script once that exists.
+type ownProbe struct {
+	Path string
+	Then sh.Script
+}
+
+func (ownProbe) String() string { return "own probe" }
+
+func (t ownProbe) Probe() sh.Script {
+	return sh.Cmd("test", "-e", t.Path) + " || exit 0\n" + t.Then + "\necho present"
+}
+
+func (t ownProbe) Plan(got string) (c tasks.Change, _ error) {
+	c.Differ("path", got, "present\n", sh.Cmd("touch", t.Path))
+	return c, nil
 }

@@ -138,7 +138,7 @@ func (m Marker) Label() string {
 
 // Probe prints [Pending], [NotPending] or [Satisfied].
 func (m Marker) Probe() sh.Script {
-	paid := m.Action.Paid()
+	paid := errexit.Isolated(m.Action.Paid(), "owed_boot", "owed_at")
 	if paid == "" {
 		paid = "false"
 	}

@@ -1,6 +1,7 @@
 package program_test
 
 import (
+	"os/exec"
 	"strings"
 	"testing"
 
@@ -86,5 +87,21 @@ to-timed:this 007
 		if r.Status != 0 || r.Stderr != "" {
 			t.Errorf("%s, without markers: got %+v", kind, r)
 		}
+	}
+}
+
+// paidBy is an action of a user.
+type paidBy sh.Script
+
+func (paidBy) Do() sh.Script     { return "true" }
+func (a paidBy) Paid() sh.Script { return sh.Script(a) }
+
+// A guard runs the probe in a condition, where bash ignores "set -e".
+func TestSetEEndsPaidInACondition(t *testing.T) {
+	m := program.Marker{Name: "h", Action: paidBy(`set -e; test -n "$owed_boot"; false; true`)}
+	script := "hrun_state=" + sh.Word(t.TempDir()) + "\n" + program.MarkPending([]program.Marker{m}, ":", "false") + "\n" + sh.Subshell(m.Probe()) + " || :"
+	got, err := exec.CommandContext(t.Context(), "bash", "-c", string(script)).CombinedOutput()
+	if err != nil || string(got) != program.Pending {
+		t.Errorf("printed %q: %v", got, err)
 	}
 }

@@ -3,10 +3,12 @@ package session
 import (
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/script/errexit"
 	"github.com/hrun-dev/hrun/internal/script/runas"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session/recordscript"
@@ -165,6 +167,19 @@ type Result struct {
 // TimedOut reports whether the script exceeded its timeout.
 func (r Result) TimedOut() bool { return fault.Is[*fault.TimeoutError](r.Err) }
 
+// probeOf returns a task's probe in a form in which "set -e" works, although a guard is a condition. The built-in
+// tasks do that themselves for the scripts that they are given.
+func probeOf(t tasks.Task) sh.Script {
+	kind := reflect.TypeOf(t)
+	if kind.Kind() == reflect.Pointer {
+		kind = kind.Elem()
+	}
+	if program.IsOwn(kind.PkgPath() + ".") {
+		return t.Probe()
+	}
+	return errexit.Isolated(t.Probe())
+}
+
 // encode writes the batch as a shell program. Defined holds the revision of each
 // probe that the shell has cached, and is updated.
 func (b *Batch) encode(out *wire.Batch, defined map[int]int) {
@@ -173,7 +188,7 @@ func (b *Batch) encode(out *wire.Batch, defined map[int]int) {
 	for _, p := range all {
 		b.timeouts[p.ID] = p.Timeout
 		if revision, ok := defined[p.ID]; !ok || revision != p.Revision {
-			out.Define(p.ID, asUser(p.User, p.login(), p.Task.Probe()))
+			out.Define(p.ID, asUser(p.User, p.login(), probeOf(p.Task)))
 		}
 	}
 	out.Holds(max(len(defined), len(all)))
