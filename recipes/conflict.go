@@ -30,6 +30,7 @@ func (p *Play) findConflicts() {
 	undone := map[string][]program.Undone{}
 	for _, host := range hosts {
 		undone[host] = p.warnOfConflicts(work[host], &predictor)
+		p.warnOfIdleNotifiers(work[host], undone[host])
 	}
 	program.OutlineOf(p.Context()).SecondRun = undone
 }

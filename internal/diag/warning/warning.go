@@ -51,6 +51,7 @@ const (
 	HAProxyFragments     Name = "haproxy-fragments"
 	HAProxySharedPort    Name = "haproxy-shared-port"
 	HostRecord           Name = "host-record"
+	IdleNotifier         Name = "idle-notifier"
 	IgnoredGoRole        Name = "ignored-go-role"
 	IgnoredInventory     Name = "ignored-inventory"
 	IgnoredPlugin        Name = "ignored-plugin"
@@ -121,7 +122,7 @@ func Names() []Name {
 		AfterVariable, AnsibleDifference, AnsibleVersion, BastionKey, BeyondPlan, BrokenInclude, CAExpiry, ClusterOverride, CorosyncChange, DatabaseEncoding, DecimalMode,
 		DefaultMode, DefaultStatsPassword, DerivedDefault, DroppedScript, DuplicateKey, ExperimentalProvider, FactCache, FailedNotifier, FenceRace, FencingOff, FilePermissions,
 		FirewalldClients, FirewalldConflict, ForeignLink, FormerLogin, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, HAProxySharedPort, HostRecord,
-		IgnoredGoRole, IgnoredInventory, IgnoredPlugin, IgnoredSetting, InventoryProgram, IrreversibleChange,
+		IdleNotifier, IgnoredGoRole, IgnoredInventory, IgnoredPlugin, IgnoredSetting, InventoryProgram, IrreversibleChange,
 		Leftover, LeftoverHandler, LeftoverKept, LinkDown, LocalFile, LockHeld, MaintenanceMode, MissingHandler, MissingValue, MixedVersions, MoveRolledBack, NameResolution, NoCrashTest,
 		NoMatch, NoStandby, OtherSystem, OutsideLimit, OverwrittenField, OverwrittenFile, PackageLists, PackagesInstalling, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
 		RepositoryEnabled, RulesAtBoot, RuntimeChange, SecretPlaceholder, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,
