@@ -317,7 +317,11 @@ func (f *finder) unknown(args []string) {
 
 func (f *finder) unknownIfPaths(args []string) {
 	for _, arg := range args {
-		for word := range strings.FieldsFuncSeq(arg, func(r rune) bool { return strings.ContainsRune("=,;'\" \t\n", r) }) {
+		parts := strings.FieldsFunc(arg, func(r rune) bool { return strings.ContainsRune("=,;'\" \t\n", r) })
+		if len(parts) > 1 && path.IsAbs(arg) && !strings.Contains(arg, "\n") { // a path may have those characters too
+			parts = append(parts, arg)
+		}
+		for _, word := range parts {
 			if path.IsAbs(word) && !strings.HasPrefix(word, "//") || strings.HasPrefix(word, "./") || strings.HasPrefix(word, "~/") {
 				f.read([]string{word})
 				f.alters = append(f.alters, effect.Mentioned.Of(f.resolve([]string{word})...)...)

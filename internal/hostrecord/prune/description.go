@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/effect/footprint"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // Key is a digest of something that identifies a task. It is stored on hosts, so it must be the same in
@@ -134,6 +136,9 @@ func (d *Description) Add(w Work, by Maker) {
 	for _, r := range e.Reads {
 		d.Need(r)
 	}
+	if slices.ContainsFunc(e.Alters, func(r effect.Resource) bool { return r.Kind == effect.Undeclared }) {
+		d.keepProbed(w.Task)
+	}
 	isCommand := slices.ContainsFunc(e.Alters, func(r effect.Resource) bool { return r.Kind == effect.Anything })
 	by.Varies = by.Varies || w.Unverified
 	isAboutFiles := !slices.ContainsFunc(e.Alters, func(r effect.Resource) bool {
@@ -148,6 +153,32 @@ func (d *Description) Add(w Work, by Maker) {
 		u.changed = u.changed || w.Changed
 		u.planned = u.planned || w.Differs
 		u.isOwn = u.isOwn || isAboutFiles && !w.Skipped
+	}
+}
+
+// keepProbed keeps the paths that the probe of a task names, since the task does not say what it manages. That
+// may also be what is below them, except for a directory that the probe only passes on its way to another path.
+func (d *Description) keepProbed(task fmt.Stringer) {
+	t, ok := task.(interface{ Probe() sh.Script })
+	if !ok {
+		return
+	}
+	e := footprint.In("", string(t.Probe()))
+	var names []string
+	for _, r := range slices.Concat(e.Reads, e.Alters) {
+		known, _, _ := strings.Cut(r.Name, effect.Wildcard)
+		if path.IsAbs(known) && known != "/" {
+			d.Need(r)
+			names = append(names, strings.TrimSuffix(r.Name, "/"))
+		}
+	}
+	slices.Sort(names)
+	names = slices.Compact(names)
+	for _, name := range names {
+		next, _ := slices.BinarySearch(names, name+"/")
+		if next == len(names) || !strings.HasPrefix(names[next], name+"/") {
+			d.MayManage(name)
+		}
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 )
 
@@ -262,4 +263,23 @@ func TestRecipe(t *testing.T) {
 	l.recipe = write("alice")
 	l.expect("listed", l.listed(), "bob")
 	l.expect("pruned", l.pruned(), "bob")
+}
+
+// undeclared is a user's task without Effects, which has the probe and the plan of another.
+type undeclared struct{ tasks.Task }
+
+func (u undeclared) String() string { return "my " + u.Task.String() }
+
+func TestTaskWithoutEffectsKeepsWhatItsProbeNames(t *testing.T) {
+	l := newLab(t)
+	content := func(name string) tasks.Task {
+		return file.Content{Path: filepath.Join(l.root, name), Body: "x", Mode: 0o644}
+	}
+	tree := file.Tree{Path: filepath.Join(l.root, "site"), Entries: []file.Entry{{Name: "pages/index", Body: "x"}}}
+	l.recipe = recipe(func(h *recipes.Host) { h.Do(content("a b"), content("bob"), tree) })
+	l.apply()
+	l.recipe = recipe(func(h *recipes.Host) { h.Do(undeclared{content("a b")}, tree) })
+	l.expect("pruned beside a file", l.pruned(), "bob")
+	l.recipe = recipe(func(h *recipes.Host) { h.Do(content("a b"), undeclared{tree}) })
+	l.expect("pruned from a tree", l.pruned(), "")
 }
