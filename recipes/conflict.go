@@ -19,7 +19,11 @@ func (p *Play) findConflicts() {
 		if s.ReadOnly() {
 			continue
 		}
-		for _, h := range s.Hosts {
+		workers := s.Hosts
+		if s.Once {
+			workers = workers[:min(len(workers), 1)]
+		}
+		for _, h := range workers {
 			if work[h.Name] == nil {
 				hosts = append(hosts, h.Name)
 			}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/recipestest"
+	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/reboot"
@@ -187,5 +188,20 @@ func TestTasksThatUndoEachOtherAreNeverDone(t *testing.T) {
 	world.Apply()
 	for range 2 {
 		recipestest.Golden(t, "undone.txt", world.Apply())
+	}
+}
+
+func TestStageThatRunsOnceUndoesNothingOnAStandby(t *testing.T) {
+	does := func(task tasks.Task) recipes.Role {
+		return recipes.RoleFunc(func(h *recipes.Host) error { h.Do(task); return nil })
+	}
+	world := recipestest.Simulate(t, recipestest.Build(t, recipestest.Inventory(t, "worker\nstandby"), recipe(func(p *recipes.Play) error {
+		p.Stage("all", p.Inventory.Hosts(), does(file.Content{Path: "/conf"}))
+		p.StageOnce("one", p.Inventory.Hosts(), does(file.Line{Path: "/conf", Line: "b=2"}))
+		return nil
+	})))
+	world.Apply()
+	if again := world.Apply(); !strings.Contains(again, "worker") || strings.Contains(again, "standby") {
+		t.Errorf("the second run does:\n%s", again)
 	}
 }

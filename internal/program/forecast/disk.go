@@ -36,6 +36,8 @@ type Disk struct {
 	trees    map[string][]string // nil for one that is too large
 	accounts map[effect.Resource]account
 	own      *effect.File // only its owner
+
+	onlyNumbers bool // it is blank, and no account but root has a name
 }
 
 type status struct {
@@ -274,6 +276,9 @@ func (d *Disk) list(dir string) ([]string, error) {
 func (d *Disk) account(kind effect.Kind, name string) account {
 	key := effect.Resource{Kind: kind, Name: name}
 	a, read := d.accounts[key]
+	if id, err := strconv.Atoi(name); err == nil && d.onlyNumbers && !read {
+		return account{id, name, true}
+	}
 	if read || d.Run == nil {
 		return a
 	}

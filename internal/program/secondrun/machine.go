@@ -1,6 +1,7 @@
 package secondrun
 
 import (
+	"path"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/effect"
@@ -12,18 +13,26 @@ type machine struct {
 	changes *forecast.Forecast
 	disk    *forecast.Disk
 	opaque  map[*step]bool // all that is known of their result is that their path exists
+	spent   *int           // see [budget]
 }
 
-func newMachine(steps []*step) machine {
+func newMachine(steps []*step, spent *int) machine {
 	var named []effect.Resource
 	for _, s := range steps {
 		accounts := slices.DeleteFunc(slices.Clone(s.effects("").Reads), func(r effect.Resource) bool { return r.Kind != effect.User && r.Kind != effect.Group })
 		named = append(append(named, s.files[0]), accounts...)
 	}
-	return machine{forecast.New(&forecast.Machine{}), forecast.Blank(named), map[*step]bool{}}
+	return machine{forecast.New(&forecast.Machine{}), forecast.Blank(named), map[*step]bool{}, spent}
 }
 
 func (m machine) view(s *step) *forecast.View { return m.changes.For(s.title(), m.disk) }
+
+// run applies all steps.
+func (m machine) run(steps []*step) {
+	for _, s := range steps {
+		m.apply(s)
+	}
+}
 
 // apply makes as much of the step's change as is known.
 func (m machine) apply(s *step) {
@@ -35,7 +44,7 @@ func (m machine) apply(s *step) {
 	switch {
 	case m.lacks(s) && s.creates() && m.create(s, effect.Content{}) == nil:
 		m.opaque[s] = true
-	case !s.modeled || m.opaque[s]:
+	case !s.modeled || m.opaque[s] || m.lacksDirectory(s):
 	case isUntouched && m.create(s, effect.Text("")) == nil && m.applyModel(s) == nil: // it edits a file that hosts already have
 	default:
 		view.Record(forecast.Change{Effects: effect.Effects{Alters: s.files}})
@@ -55,12 +64,20 @@ func (m machine) applyModel(s *step) error {
 	return model.Apply(got, m.view(s))
 }
 
-// create puts a directory, or a file with that content, at the step's path.
+// create puts a directory, or a file with that content, at the step's path. Its real owner is not known, so it
+// gets that of its directory, which conflicts with no task that gives a whole tree one owner.
 func (m machine) create(s *step, c effect.Content) error {
-	if s.files[0].Kind == effect.Tree {
-		return m.view(s).Mkdir(s.path(), effect.Attributes{Mode: 0o755})
+	view := m.view(s)
+	dir, err := view.Stat(path.Dir(s.path()))
+	if err != nil {
+		return err
 	}
-	return m.view(s).Write(s.path(), c, effect.Attributes{Mode: 0o644})
+	a := effect.Attributes{Mode: 0o644, Owner: dir.User, Group: dir.Group}
+	if s.files[0].Kind == effect.Tree {
+		a.Mode = 0o755
+		return view.Mkdir(s.path(), a)
+	}
+	return view.Write(s.path(), c, a)
 }
 
 // state says how a machine compares with what a task describes.
@@ -100,14 +117,21 @@ func (m machine) differs(s *step) bool {
 // predict returns what the step's probe prints. A model takes all that it does not cover from the sample.
 func (m machine) predict(s *step, sample string) (string, error) {
 	model, _ := effect.ModelOf(s.effects(sample))
-	if model == nil {
+	if model == nil || *m.spent > budget {
 		return "", effect.ErrUnpredictable
 	}
-	return model.Predict(sample, m.view(s))
+	output, err := model.Predict(sample, m.view(s))
+	*m.spent += 1 + len(output)/1024
+	return output, err
 }
 
 // lacks reports whether the step's own path is absent.
 func (m machine) lacks(s *step) bool {
 	f, err := m.view(s).Lstat(s.path())
 	return err == nil && f.Type == effect.Absent
+}
+
+func (m machine) lacksDirectory(s *step) bool {
+	f, err := m.view(s).Lstat(s.path())
+	return err == nil && f.Orphan
 }

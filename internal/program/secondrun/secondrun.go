@@ -15,11 +15,11 @@ import (
 type Result struct {
 	Conflicts []Conflict // in the order of their later tasks
 
-	// Outputs has what the probe prints in the second run, for each task that then has work to do or fails.
+	// Outputs has what the probe prints in each later run, for each task that then has work to do or fails.
 	Outputs map[int]string
 }
 
-// Conflict is a task that is in sync once it has run, but not at the end of the run.
+// Conflict is a task that is in sync once it has run, but not at the end of any run.
 type Conflict struct {
 	Earlier int
 	Later   int // the first task after which the earlier one differs
@@ -28,53 +28,69 @@ type Conflict struct {
 	EarlierRemoves, LaterRemoves bool
 }
 
-// Predictor remembers its last result, since most hosts have the same tasks. The zero value is ready to use.
+// budget limits the work of a [Predictor], in predictions and kibibytes of their output. It is a few tenths of a second.
+const budget = 5000
+
+// maxConflicts limits those of one host, since each takes a test after every later task.
+const maxConflicts = 5
+
+// Predictor is for the hosts of one build. It remembers its last result, since most have the same tasks, and finds
+// nothing more once it has used up its budget. The zero value is ready to use.
 type Predictor struct {
 	steps  []*step
 	result Result
+	spent  int
 }
 
 // Predict returns the result for tasks that all run, in that order, on one host. It skips those that are nil.
 // The caller must not change the result.
 func (p *Predictor) Predict(list []tasks.Task) Result {
 	defer func() { _ = recover() }() // the run reports a panic for its task
+	if p.spent > budget {
+		return Result{}
+	}
 	steps := overlapping(stepsOf(list))
 	if len(steps) == 0 {
 		return Result{}
 	}
 	if !reflect.DeepEqual(steps, p.steps) {
-		p.result = predict(steps)
+		p.result = predict(newMachine(steps, &p.spent), steps)
 		p.steps = steps
 	}
 	return p.result
 }
 
-func predict(steps []*step) Result {
-	m := newMachine(steps)
-	var applied []*step
+func predict(m machine, steps []*step) Result {
+	understood := map[*step]bool{} // they are in sync once they have run
 	for _, s := range steps {
 		m.apply(s)
-		if _, state := m.test(s); state == inSync {
-			applied = append(applied, s)
-		}
+		_, state := m.test(s)
+		understood[s] = state == inSync
 	}
-	undone := slices.DeleteFunc(slices.Clone(applied), func(s *step) bool { return !m.differs(s) })
-	if len(undone) == 0 {
+	undone := func() []*step {
+		return slices.DeleteFunc(slices.Clone(steps), func(s *step) bool { return !understood[s] || !m.differs(s) })
+	}
+	if len(undone()) == 0 {
 		return Result{}
 	}
-	r := Result{Conflicts: conflicts(steps, undone), Outputs: map[int]string{}}
+	m.run(steps) // some tasks only need a second run, such as one that gives new files an owner
+	lasting := undone()
+	if len(lasting) == 0 {
+		return Result{}
+	}
+	r := Result{Outputs: map[int]string{}}
 	for _, s := range steps {
-		if output, state := m.test(s); state == different && slices.Contains(applied, s) {
+		if output, state := m.test(s); state == different && understood[s] {
 			r.Outputs[s.position] = output
 		}
 		m.apply(s)
 	}
+	r.Conflicts = conflicts(newMachine(steps, m.spent), steps, lasting[:min(len(lasting), maxConflicts)])
 	return r
 }
 
 // conflicts repeats the first run, to see which step undoes each of those that end up undone.
-func conflicts(steps, undone []*step) (all []Conflict) {
-	m := newMachine(steps)
+func conflicts(m machine, steps, undone []*step) (all []Conflict) {
 	removes := map[*step]bool{}
 	var watched []*step
 	for _, later := range steps {

@@ -38,6 +38,7 @@ func TestConflicts(t *testing.T) {
 	content := file.Content{Path: conf, Body: "a=1\n"}
 	entries := []file.Entry{{Name: "index", Body: "x"}}
 	purge := file.Tree{Path: dir, Entries: entries, Purge: true}
+	owned := file.Attributes{Path: dir, Owner: "app:app", Recursive: true}
 	allow := func(who string) file.Line { return file.Line{Path: conf, Line: "allow " + who, Match: "^allow "} }
 	script := command.Run{Name: "validate", Script: "validate " + conf}
 	download := file.Download{Path: conf, URL: "https://example.com/conf", SHA256: strings.Repeat("0", 64)}
@@ -45,26 +46,30 @@ func TestConflicts(t *testing.T) {
 		list []tasks.Task
 		want string
 	}{
-		"a line in a whole file":        {[]tasks.Task{content, file.Line{Path: conf, Line: "b=2"}}, "1 undoes 0"},
-		"a line that the file has":      {[]tasks.Task{content, file.Line{Path: conf, Line: "a=1"}}, ""},
-		"a whole file after a block":    {[]tasks.Task{file.Block{Path: conf, Name: "x", Body: "b=2", Create: true}, content}, "1 undoes 0"},
-		"two lines with one match":      {[]tasks.Task{allow("a"), file.Line{Path: conf, Line: "x"}, allow("b"), file.Line{Path: conf, Line: "y"}}, "2 undoes 0"},
-		"two independent lines":         {[]tasks.Task{allow("a"), file.Line{Path: conf, Line: "x"}}, ""},
-		"scripts that name the file":    {[]tasks.Task{allow("a"), script, allow("b"), script}, "2 undoes 0"},
-		"a mode after the default":      {[]tasks.Task{content, file.Attributes{Path: conf, Mode: 0o600}}, "1 undoes 0"},
-		"an owner where none is given":  {[]tasks.Task{content, file.Attributes{Path: conf, Owner: "app:app"}}, ""},
-		"two owners":                    {[]tasks.Task{file.Content{Path: conf, Owner: "web:web"}, file.Attributes{Path: dir, Owner: "app:app", Recursive: true}}, "1 undoes 0"},
-		"a number that may be the name": {[]tasks.Task{file.Content{Path: conf, Owner: "33:33"}, file.Attributes{Path: conf, Owner: "web:web"}}, ""},
-		"a purged secret":               {[]tasks.Task{file.Secret{Path: conf, Body: sh.NewSecret("correct-horse")}, purge}, "1 undoes 0"},
-		"a directory in a purged tree":  {[]tasks.Task{purge, file.Directory{Path: dir + "/data"}}, "1 undoes 0"},
-		"a file in a tree":              {[]tasks.Task{file.Tree{Path: dir, Entries: entries}, content}, ""},
-		"a purged download":             {[]tasks.Task{download, purge}, "1 undoes 0"},
-		"a purged key":                  {[]tasks.Task{openssl.PrivateKey{Path: dir + "/key"}, purge}, "1 undoes 0"},
-		"a purged archive":              {[]tasks.Task{archive.Extracted{Source: "/a.tgz", Into: dir + "/lib"}, purge}, "1 undoes 0"},
-		"a checkout in a purged tree":   {[]tasks.Task{purge, git.Checkout{URL: "https://example.com/app.git", Path: dir + "/src", Version: "main"}}, "1 undoes 0"},
-		"a file in an archive":          {[]tasks.Task{archive.Extracted{Source: "/a.tgz", Into: dir}, content}, ""},
-		"a removed directory":           {[]tasks.Task{content, file.Absent{Path: dir}}, "1 undoes 0"},
-		"a file that is put back":       {[]tasks.Task{content, file.Absent{Path: conf}, content}, "2 undoes 1"},
+		"a line in a whole file":            {[]tasks.Task{content, file.Line{Path: conf, Line: "b=2"}}, "1 undoes 0"},
+		"a line that the file has":          {[]tasks.Task{content, file.Line{Path: conf, Line: "a=1"}}, ""},
+		"a whole file after a block":        {[]tasks.Task{file.Block{Path: conf, Name: "x", Body: "b=2", Create: true}, content}, "1 undoes 0"},
+		"two lines with one match":          {[]tasks.Task{allow("a"), file.Line{Path: conf, Line: "x"}, allow("b"), file.Line{Path: conf, Line: "y"}}, "2 undoes 0"},
+		"two independent lines":             {[]tasks.Task{allow("a"), file.Line{Path: conf, Line: "x"}}, ""},
+		"scripts that name the file":        {[]tasks.Task{allow("a"), script, allow("b"), script}, "2 undoes 0"},
+		"a mode after the default":          {[]tasks.Task{content, file.Attributes{Path: conf, Mode: 0o600}}, "1 undoes 0"},
+		"an owner where none is given":      {[]tasks.Task{content, file.Attributes{Path: conf, Owner: "app:app"}}, ""},
+		"two owners":                        {[]tasks.Task{file.Content{Path: conf, Owner: "web:web"}, file.Attributes{Path: dir, Owner: "app:app", Recursive: true}}, "1 undoes 0"},
+		"a number that may be the name":     {[]tasks.Task{file.Content{Path: conf, Owner: "33:33"}, file.Attributes{Path: conf, Owner: "web:web"}}, ""},
+		"two contents with a numeric owner": {[]tasks.Task{file.Content{Path: conf, Owner: "33:33"}, file.Content{Path: conf, Owner: "33:33", Body: "x"}}, "1 undoes 0"},
+		"an edit in a tree with an owner":   {[]tasks.Task{owned, allow("a")}, ""},
+		"a key in a tree with an owner":     {[]tasks.Task{owned, openssl.PrivateKey{Path: dir + "/key", Owner: "app:app"}}, ""},
+		"an owner that a second run gives":  {[]tasks.Task{owned, content}, ""},
+		"a purged secret":                   {[]tasks.Task{file.Secret{Path: conf, Body: sh.NewSecret("correct-horse")}, purge}, "1 undoes 0"},
+		"a directory in a purged tree":      {[]tasks.Task{purge, file.Directory{Path: dir + "/data"}}, "1 undoes 0"},
+		"a file in a tree":                  {[]tasks.Task{file.Tree{Path: dir, Entries: entries}, content}, ""},
+		"a purged download":                 {[]tasks.Task{download, purge}, "1 undoes 0"},
+		"a purged key":                      {[]tasks.Task{openssl.PrivateKey{Path: dir + "/key"}, purge}, "1 undoes 0"},
+		"a purged archive":                  {[]tasks.Task{archive.Extracted{Source: "/a.tgz", Into: dir + "/lib"}, purge}, "1 undoes 0"},
+		"a checkout in a purged tree":       {[]tasks.Task{purge, git.Checkout{URL: "https://example.com/app.git", Path: dir + "/src", Version: "main"}}, "1 undoes 0"},
+		"a file in an archive":              {[]tasks.Task{archive.Extracted{Source: "/a.tgz", Into: dir}, content}, ""},
+		"a removed directory":               {[]tasks.Task{content, file.Absent{Path: dir}}, "1 undoes 0"},
+		"a file that is put back":           {[]tasks.Task{content, file.Absent{Path: conf}, content}, "2 undoes 1"},
 		"a line in a unit": {[]tasks.Task{
 			systemd.UnitFile{Name: "app.service", Body: "[Service]\n"}, file.Line{Path: "/etc/systemd/system/app.service", Line: "Nice=1"},
 		}, "1 undoes 0"},
@@ -97,8 +102,23 @@ func TestHostsWithOtherTasks(t *testing.T) {
 	}
 }
 
-// The prediction must name exactly the tasks that change a real directory in a second run.
-func TestAgreesWithARealSecondRun(t *testing.T) {
+func TestGivesUpOnALargeFleetWhoseHostsAllDiffer(t *testing.T) {
+	var p secondrun.Predictor
+	found := func(host int) bool {
+		list := []tasks.Task{file.Content{Path: "/conf", Body: fmt.Sprintln(host)}, file.Line{Path: "/conf", Line: "b"}}
+		return len(p.Predict(list).Conflicts) > 0
+	}
+	hosts := 0
+	for hosts < 1000 && found(hosts) {
+		hosts++
+	}
+	if hosts < 100 || hosts == 1000 {
+		t.Errorf("it gives up after %d hosts", hosts)
+	}
+}
+
+// The prediction must name exactly the tasks that keep changing a real directory.
+func TestAgreesWithRealRuns(t *testing.T) {
 	for seed := range uint64(60) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
@@ -121,6 +141,7 @@ func TestAgreesWithARealSecondRun(t *testing.T) {
 				return changed
 			}
 			run()
+			run()
 			want := run()
 			var got []int
 			for i := range new(secondrun.Predictor).Predict(list).Outputs {
@@ -128,7 +149,7 @@ func TestAgreesWithARealSecondRun(t *testing.T) {
 			}
 			slices.Sort(got)
 			if !slices.Equal(got, want) {
-				t.Errorf("predicted %v, but the second run changes %v of %#v", got, want, list)
+				t.Errorf("predicted %v, but the third run changes %v of %#v", got, want, list)
 			}
 		})
 	}
