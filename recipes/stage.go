@@ -177,7 +177,8 @@ func (p *Play) know(h *Host) {
 }
 
 // StageOnce adds a stage that runs only on the first of hosts that has not
-// failed. Use it for state that the hosts share.
+// failed. A host on which an earlier run has left the stage's handlers or conditional tasks
+// pending goes first. Use it for state that the hosts share.
 func (p *Play) StageOnce(name string, hosts []inventory.Host, roles ...Role) *Stage {
 	s := p.Stage(name, hosts, roles...)
 	s.Once = true

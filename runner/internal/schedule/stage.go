@@ -34,6 +34,7 @@ func (st *stage) run(ctx context.Context) {
 	if st.late == nil {
 		st.fleet.BeginStage(st.spec.Hosts)
 	}
+	st.preferUnfinished(ctx)
 	before := st.differences()
 	hosts := st.workers()
 	// If the one host is unreachable, nothing was started, so the next one takes over.
@@ -71,6 +72,38 @@ func (st *stage) workers() []*converge.Host {
 	}
 	i := max(slices.IndexFunc(st.hosts, func(h *converge.Host) bool { return !h.Failed() }), 0)
 	return st.hosts[i : i+1]
+}
+
+// preferUnfinished has a stage that runs once go to the host on which an earlier run has left it unfinished.
+func (st *stage) preferUnfinished(ctx context.Context) {
+	if !st.spec.Once || st.spec.ReadOnly() || len(st.hosts) < 2 || st.stopped() {
+		return
+	}
+	first := st.workers()[0]
+	standbys := filter(st.hosts, func(h *converge.Host) bool { return h != first && converge.CanBeUnfinished(st.partsOf(h)) })
+	unfinished := st.unfinished(ctx, standbys)
+	if len(unfinished) == 0 {
+		return
+	}
+	unfinished = append(st.unfinished(ctx, []*converge.Host{first}), unfinished...)
+	st.hosts = slices.Concat(unfinished[:1], filter(st.hosts, func(h *converge.Host) bool { return h != unfinished[0] }))
+	st.fleet.InOrder(unfinished[1:], func(h *converge.Host) { h.WarnOfUnfinished(st.spec.Name) }, nil)
+}
+
+func (st *stage) unfinished(ctx context.Context, hosts []*converge.Host) []*converge.Host {
+	if len(hosts) == 0 {
+		return nil
+	}
+	var found converge.Results[bool]
+	st.fleet.Each(converge.Forks, hosts, func(h *converge.Host) { found.Set(h, h.IsUnfinished(ctx, st.partsOf(h))) })
+	return filter(hosts, found.Of)
+}
+
+func (st *stage) partsOf(h *converge.Host) (parts []*converge.Part) {
+	for _, seg := range st.segments {
+		parts = append(parts, seg.parts[h])
+	}
+	return parts
 }
 
 func (st *stage) runOn(ctx context.Context, hosts []*converge.Host) {

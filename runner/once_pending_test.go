@@ -1,0 +1,62 @@
+package runner_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// sharedSchema returns a recipe whose hosts share the files of a. A change of one must be followed by a migration, which
+// fails as long as a has the file "broken".
+func (l *lab) sharedSchema(version string, follow func(h *recipes.Host, change recipes.Step, script sh.Script)) recipe {
+	return func(p *recipes.Play) error {
+		p.StageOnce("schema", l.host, asRole(func(h *recipes.Host) {
+			script := sh.Lines(sh.Cmd("test", "!", "-e", l.path("a", "broken")), sh.Cmd("printf", h.Name)+" >>"+sh.Word(l.path("a", "log")))
+			follow(h, h.Task(l.word("a", "schema", version)), script)
+		}))
+		return nil
+	}
+}
+
+func TestOnceStageGoesToTheHostWithItsPendingWork(t *testing.T) {
+	t.Parallel()
+	for name, follow := range map[string]func(*recipes.Host, recipes.Step, sh.Script){
+		"handler": func(h *recipes.Host, change recipes.Step, s sh.Script) {
+			change.Notify(h.Handler("migrate", command.Action{Script: s}))
+		},
+		"condition": func(h *recipes.Host, change recipes.Step, s sh.Script) {
+			h.Task(command.Run{Name: "migrate", Script: s}).IfChanged(change)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a", "b", "c", "d")
+			l.write("a", "broken", "")
+			for _, host := range []string{"c", "d"} {
+				_, err := l.apply(t.Context(), runner.Options{Limit: host}, l.sharedSchema(host, follow))
+				if err == nil {
+					t.Fatal("the migration has not failed")
+				}
+			}
+			l.remove("a", "broken")
+			final := l.sharedSchema("d", follow)
+			rec, _ := l.succeeds(true, final)
+			if planned := rec.on("c"); !strings.Contains(planned, "planned") {
+				t.Errorf("the check has nothing for c: %s", rec.results())
+			}
+			options := runner.Options{Dialers: via(holes{"b": true})} // a standby may be down
+			for _, want := range []struct {
+				log   string
+				warns bool
+			}{{"c", true}, {"cd", false}, {"cd", false}} {
+				result, err := l.client(options).Apply(t.Context(), final)
+				if got := l.read("a", "log"); err != nil || got != want.log || (len(result.Warnings) > 0) != want.warns {
+					t.Errorf("migrated on %q, want %q; warnings: %v; error: %v", got, want.log, result.Warnings, err)
+				}
+			}
+		})
+	}
+}
