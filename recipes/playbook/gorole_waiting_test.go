@@ -36,3 +36,38 @@ handlers:
 		})
 	}
 }
+
+func TestCheckShowsWhatAnUnreadableHandlerMayNotify(t *testing.T) {
+	const start = `
+tasks:
+  - {shell: echo 2, register: o}
+  - include_tasks: "{{ o.stdout }}.yml"`
+	const unreadable = `{name: one, include_tasks: "h{{ o.stdout }}.yml"}`
+	for name, play := range map[string]string{
+		"of a later role": start + `
+  - include_role: {name: r}
+  - {command: "true", notify: one}
+handlers: [` + unreadable + `]`,
+		"that has had its turn": start + `
+  - {command: "true", notify: [target, one]}
+handlers: [{name: target, command: "true"}, ` + unreadable + `]`,
+		"after another unreadable one": start + `
+  - {command: "true", notify: [zero, target, one]}
+handlers: [{name: zero, include_tasks: "{{ o.stdout }}.yml"}, {name: target, command: "true"}, ` + unreadable + `]`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a")
+			l.write("2.yml", "- debug:\n")
+			l.write("h2.yml", "- {command: 'true', notify: target}\n")
+			l.write("roles/r/handlers/main.yml", "- {name: target, command: 'true'}\n")
+			l.write("roles/r/tasks/main.yml", "- debug:\n")
+			b := l.play(play)
+			l.check(b)
+			checked := l.results()
+			l.apply(b)
+			if strings.Count(checked, "target=") != strings.Count(l.results(), "target=") {
+				t.Errorf("the check has reported %s, and the run %s", checked, l.results())
+			}
+		})
+	}
+}

@@ -31,8 +31,6 @@ type check struct {
 	blockCalls   []blockCall // the calls in the blocks that it is in
 	mayHaveEnded error       // why the play may have ended for the host
 
-	doubtsHandlers bool // [call.mayNotifyAny] has run since the end of the last flush
-
 	inRunChanges []varChange // see [check.markUnknownInRun]
 }
 
@@ -172,17 +170,20 @@ func (c *call) mayInclude(o *outcome) {
 	})
 }
 
-// mayNotifyAny accounts for tasks that cannot be read. A handler with such tasks does not repeat that for
-// the flush that it is in, which would then never end.
+// mayNotifyAny accounts for tasks that cannot be read. A handler with such tasks counts once in a flush, which
+// would otherwise never end. Another turn would show nothing new.
 func (c *call) mayNotifyAny(unknown jinja.Unknown) {
-	if c.scope.handler && c.check.doubtsHandlers {
-		return
+	var unreadable []int
+	if f := c.scope.flushing; f != nil {
+		if slices.Contains(f.unreadable, f.running) {
+			return
+		}
+		f.unreadable = append(f.unreadable, f.running)
+		unreadable = f.unreadable
 	}
-	c.check.doubtsHandlers = true
 	c.addGoHandlerNames()
 	for i, h := range c.handlers {
-		isRunning := c.scope.lastRun != nil && c.scope.lastRun.task == h.task
-		if !h.isStandIn() && !isRunning {
+		if !h.isStandIn() && !slices.Contains(unreadable, i) {
 			c.handlers[i].maybe = cmp.Or[error](h.maybe, unknown)
 		}
 	}

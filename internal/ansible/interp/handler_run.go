@@ -24,6 +24,10 @@ func (w *walker) runHandler(i int, at *scope) error {
 	if !r.handler.due() {
 		return nil
 	}
+	if at.flushing == nil { // a recipe gives each handler its turn
+		at.flushing = &flushing{}
+	}
+	at.flushing.running = i
 	w.handlers[i].notifications = notifications{keptPending: r.handler.keptPending}
 	if r.handler.script != nil {
 		return r.runScript()
@@ -105,6 +109,7 @@ func (sc *scope) runningAt(flush *scope, values *jinja.Dict) *scope {
 	inner.aligned = flush.aligned
 	inner.alignedDepth = flush.alignedDepth
 	inner.inFlush = flush.inFlush
+	inner.flushing = flush.flushing
 	inner.cleansUp = flush.cleansUp
 	inner.rescuable = flush.rescuable
 	inner.inBlock = flush.inBlock
@@ -168,6 +173,12 @@ func (h handler) align(at *scope, i int, turn handlerTurn) {
 	}
 }
 
+// flushing is the state of one flush. It has handlers by their indexes.
+type flushing struct {
+	running    int
+	unreadable []int // see [call.mayNotifyAny]
+}
+
 // maxPasses is how often handlers may notify earlier ones in one flush.
 const maxPasses = 100
 
@@ -186,6 +197,7 @@ func (w *walker) flush(sc *scope, last bool) error {
 	w.handlers.handOver(w)
 	defer w.pushContinuation(func(a *walker) error { return a.flush(sc, false) })()
 	var ran handlerSet
+	state := &flushing{}
 	for pass := 1; slices.ContainsFunc(w.handlers, handler.due); pass++ {
 		if pass > maxPasses {
 			return errors.New("the handlers keep notifying each other")
@@ -196,6 +208,7 @@ func (w *walker) flush(sc *scope, last bool) error {
 			name := h.marker + h.useKey(w)
 			uses[name]++
 			at := sc.below(pass, n+1)
+			at.flushing = state
 			if w.inRecipe == nil && (h.due() || h.isStandIn()) {
 				h.align(at, i, handlerTurn{pass: extend(sc.sharedPosition(), pass), name: name, use: uses[name]})
 			}
@@ -209,9 +222,6 @@ func (w *walker) flush(sc *scope, last bool) error {
 		if pass >= min(len(w.handlers), maxPasses) { // a longer chain is a circle, which real results may well end
 			w.handlers.dropDoubts()
 		}
-	}
-	if w.check != nil {
-		w.check.doubtsHandlers = false
 	}
 	warnOfOtherChoices(w, ran)
 	warnOfRivals(w, sc, ran)

@@ -49,6 +49,7 @@ type scope struct {
 	handler   bool
 	byResult  bool         // the result of a task has decided on an include around it
 	inFlush   *handlerTurn // nil unless an include has added the handler, or can replace it
+	flushing  *flushing    // nil outside a handler
 	carryover *carryover   // nil unless the handler runs for an earlier run
 	lastRun   *lastRun     // nil unless the handler's records are removed after it
 
