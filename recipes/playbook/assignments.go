@@ -8,6 +8,7 @@ import (
 
 	ansible "github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/value/decode"
 	"github.com/hrun-dev/hrun/recipes/internal/captured"
 )
 
@@ -84,20 +85,28 @@ func (c *afterCall) note(step program.Caller) {
 }
 
 // mayAssign implements [interp.GoWork.MayAssign].
-func (b *building) mayAssign(s *program.Step) (names []string) {
+func (b *building) mayAssign(s *program.Step) (names []string, hasBody bool) {
 	if s.Branch.KeepsNothing || s.Caller.InHrun() {
-		return nil
+		return nil, true
 	}
 	at := b.role.placeOf(s)
 	b.role.running.Lock()
 	defer b.role.running.Unlock()
 	fn := b.role.afterFunctions(at.File)[at.Line]
+	maySet := func(f decode.FlatField) bool { return fn.MaySet(f.Field.Name) }
+	if !fn.Known() {
+		uses := b.role.usesIn(s)
+		maySet = func(f decode.FlatField) bool {
+			awaitsValue := f.Assigned() && f.Value.IsZero() // a task that reads it would fail
+			return awaitsValue || slices.ContainsFunc(uses, func(u *fieldUses) bool { return u.setsLate[f.Field.Name] })
+		}
+	}
 	for _, f := range b.bound {
-		if fn.MaySet(f.Field.Name) {
+		if maySet(f) {
 			names = append(names, f.Name)
 		}
 	}
-	return names
+	return names, fn.Known()
 }
 
 // afterFunctions returns those of a source file by their lines, or none if it cannot be read.

@@ -54,6 +54,7 @@ type goRole struct {
 	declared ansible.Ranked
 	places   sync.Map // by [program.Caller]
 	sources  sync.Map // see [goRole.afterFunctions]
+	uses     sync.Map // see [goRole.usesIn]
 }
 
 // goRoles returns those that are compiled into the program, by their directories.

@@ -90,7 +90,8 @@ type GoWork struct {
 	Expand func(*program.Branch, program.Result, Arrival) (GoExpansion, error)
 
 	// MayAssign returns the variables that the function of a branch may assign, as far as its source shows.
-	MayAssign func(*program.Step) []string
+	// Without its body, they are only the likely ones.
+	MayAssign func(*program.Step) (names []string, hasBody bool)
 
 	// HoldsFile reports whether the source shows that one of Steps or Handlers uses a local file which the role has read.
 	// It ignores those of ReadPaths that are unchanged.

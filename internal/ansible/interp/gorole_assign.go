@@ -6,7 +6,9 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/diag/warning"
+	effects "github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -140,7 +142,11 @@ func (c *call) unsureAssignments(code *goStep) *unsureAssignments {
 	if why == nil {
 		return nil
 	}
-	return &unsureAssignments{names: code.of.work.MayAssign(code.Step), why: *why}
+	names, hasBody := code.of.work.MayAssign(code.Step)
+	if !hasBody && c.check != nil { // later results are provisional, since it may assign any other
+		predict(c).task(program.Declaration{Alters: effects.Anything.All()}, false, false)
+	}
+	return &unsureAssignments{names: names, why: *why}
 }
 
 // mark makes the variables unknown. U may be nil.

@@ -5,11 +5,8 @@ import (
 	"slices"
 )
 
-// MaySet reports whether the function may alter a field with some name. One without a source may alter any.
+// MaySet reports whether the function may alter a field with some name. Its source must be known.
 func (fn Function) MaySet(field string) bool {
-	if !fn.Known() {
-		return true
-	}
 	b := fn.body
 	for part := range b.parts {
 		for n := range ast.Preorder(part) {
