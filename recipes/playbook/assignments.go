@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/ansible/interp"
 	ansible "github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value/decode"
@@ -53,10 +54,14 @@ func (a *assignments) before(steps []*program.Step) map[*program.Step]*ansible.R
 	return all
 }
 
-// inputs returns [interp.GoWork.Inputs].
-func (b *building) inputs() (names []string) {
+// inputs implements [interp.GoWork.Inputs].
+func (b *building) inputs(work *interp.GoWork, among []string) (names []string) {
 	for _, f := range b.bound {
-		if b.port == nil && !f.Assigned() {
+		if b.port != nil || f.Assigned() || !slices.Contains(among, f.Name) {
+			continue
+		}
+		uses := b.role.usesIn(slices.Concat(work.Steps, work.Handlers)...)
+		if !onlyOverwrite(uses, f) {
 			names = append(names, f.Name)
 		}
 	}

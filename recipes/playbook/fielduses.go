@@ -11,18 +11,37 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/value/decode"
 )
 
-// fieldUses is what one source file of a Go role does with fields. It goes by their names, without types.
+// fieldUses is what one source file or template of a Go role does with fields. It goes by their names, without types.
 type fieldUses struct {
 	setsLate map[string]bool // in code that may become a function of Host.After, other than a literal in that call
+
+	overwrites map[string]bool
+	reads      map[string]bool // perhaps before it overwrites them
+	templates  []string        // or any other texts that may be one
+}
+
+// onlyOverwrite reports whether the files assign a field, and show no use of the value that it was bound to.
+func onlyOverwrite(files []*fieldUses, f decode.FlatField) (overwrites bool) {
+	for _, u := range files {
+		inTemplate := slices.ContainsFunc(u.templates, func(text string) bool { return strings.Contains(text, f.Name) })
+		if inTemplate || u.reads[f.Field.Name] {
+			return false
+		}
+		overwrites = overwrites || u.overwrites[f.Field.Name]
+	}
+	return overwrites
 }
 
 // usesIn returns those of the role's directory, and of the files that have added some steps.
 func (r *goRole) usesIn(steps ...*program.Step) (all []*fieldUses) {
 	var files []string
 	_ = filepath.WalkDir(r.Dir, func(path string, _ fs.DirEntry, _ error) error { // a program may lack its source
-		if filepath.Ext(path) == ".go" && !strings.HasSuffix(path, "_test.go") {
+		isCode := filepath.Ext(path) == ".go" && !strings.HasSuffix(path, "_test.go")
+		isTemplate := filepath.Ext(path) == ".j2" || strings.HasPrefix(path, filepath.Join(r.Dir, "templates"))
+		if isCode || isTemplate {
 			files = append(files, path)
 		}
 		return nil
@@ -44,20 +63,86 @@ func (r *goRole) usesIn(steps ...*program.Step) (all []*fieldUses) {
 
 // readFieldUses finds none in a file that is missing or invalid.
 func readFieldUses(file string) *fieldUses {
-	u := &fieldUses{setsLate: map[string]bool{}}
+	u := &fieldUses{setsLate: map[string]bool{}, overwrites: map[string]bool{}, reads: map[string]bool{}}
 	text, _ := os.ReadFile(file)
+	if filepath.Ext(file) != ".go" {
+		u.templates = []string{string(text)}
+		return u
+	}
 	syntax, err := parser.ParseFile(token.NewFileSet(), "", string(text), parser.SkipObjectResolution)
 	if err != nil {
 		return u
 	}
 	ast.PreorderStack(syntax, nil, func(n ast.Node, around []ast.Node) bool {
-		field, ok := n.(*ast.SelectorExpr)
-		if ok && isTarget(field, around) && isLate(around) {
-			u.setsLate[field.Sel.Name] = true
+		switch n := n.(type) {
+		case *ast.SelectorExpr:
+			u.noteField(n, around)
+		case *ast.BasicLit:
+			_, isTag := around[len(around)-1].(*ast.Field)
+			if !isTag || strings.Contains(n.Value, "{") { // otherwise it only names its own variable
+				u.templates = append(u.templates, n.Value)
+			}
 		}
 		return true
 	})
 	return u
+}
+
+func (u *fieldUses) noteField(e *ast.SelectorExpr, around []ast.Node) {
+	name := e.Sel.Name
+	if isTarget(e, around) && isLate(around) {
+		u.setsLate[name] = true
+	}
+	assignment, ok := around[len(around)-1].(*ast.AssignStmt)
+	switch {
+	case ok && assignment.Tok == token.ASSIGN && slices.Contains(assignment.Lhs, ast.Expr(e)):
+		u.overwrites[name] = true
+	case !followsAssignment(e, around):
+		u.reads[name] = true
+	}
+}
+
+// followsAssignment reports whether a field has surely been assigned since it was bound.
+func followsAssignment(field *ast.SelectorExpr, around []ast.Node) bool {
+	isField := func(e ast.Expr) bool { return sameName(e, field) }
+	for _, n := range slices.Backward(around) {
+		block, ok := n.(*ast.BlockStmt)
+		if !ok {
+			continue
+		}
+		for _, s := range slices.Backward(block.List) {
+			assignment, ok := s.(*ast.AssignStmt)
+			switch {
+			case s.Pos() > field.Pos():
+			case binds(s):
+				return false
+			case ok && s.End() <= field.Pos() && slices.ContainsFunc(assignment.Lhs, isField):
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// sameName reports whether two expressions are the same variable or field.
+func sameName(a, b ast.Expr) bool {
+	switch a := a.(type) {
+	case *ast.Ident:
+		other, ok := b.(*ast.Ident)
+		return ok && a.Name == other.Name
+	case *ast.SelectorExpr:
+		return selects(b, a.Sel.Name) && sameName(a.X, b.(*ast.SelectorExpr).X)
+	}
+	return false
+}
+
+func binds(code ast.Node) bool {
+	for n := range ast.Preorder(code) {
+		if isCallOf(n, "Bind") {
+			return true
+		}
+	}
+	return false
 }
 
 // isTarget reports whether code may assign an expression or a part of it.

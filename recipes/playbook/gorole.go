@@ -254,7 +254,7 @@ func (r *goRole) Build(a interp.Arrival) (*interp.GoWork, error) {
 	faults := b.run(a, role, r.outer.Secrets)
 	work := &interp.GoWork{Assigned: b.assigned, Warnings: b.play.Warnings, Tags: b.tagsOf, Place: r.placeOf, YAML: b.yamlOf, Expand: b.expand}
 	work.MayAssign = b.mayAssign
-	work.Inputs = b.inputs()
+	work.Inputs = func(among []string) []string { return b.inputs(work, among) }
 	work.HoldsFile = b.holdsFile
 	work.Caches = b.caches
 	work.ReadPaths = b.readPaths

@@ -75,9 +75,9 @@ type GoWork struct {
 	AssignedBefore map[*program.Step]*vars.Ranked // the part of Assigned that precedes a step
 	Names          map[*program.Step]string       // in the place of their titles
 
-	// Inputs are the variables that the role binds without saying that it assigns them. A port has none, since
-	// it assigns as its YAML did.
-	Inputs []string
+	// Inputs returns those of some variables whose values the role may use, without saying that it assigns
+	// them. A port has none, since it assigns as its YAML did.
+	Inputs func(among []string) []string
 
 	CannotStart error // the run starts at a task of the role that has no step
 	Refused     bool  // the error is a port's own, so the original role would not have failed here

@@ -1,6 +1,7 @@
 package interp
 
 import (
+	"maps"
 	"reflect"
 	"slices"
 
@@ -96,16 +97,19 @@ func (t *translator) noteAssigned(w *walker, set *jinja.Dict) {
 // for other parameters, but the role may also add to it on purpose, so the value has to stay.
 func (c *call) warnOfOwnValues(work *GoWork, a Arrival) {
 	role := c.scope.role()
-	for _, name := range work.Inputs {
+	var assigned map[string]goAssignment
+	c.run.with(c.host, func(h *hostState) { assigned = maps.Clone(h.goAssigned) })
+	var own []string
+	for name, last := range assigned {
 		v, isSet := c.state.Set(name)
-		if !isSet {
-			continue
+		if isSet && last.dir == role.Dir && reflect.DeepEqual(last.value, v) {
+			own = append(own, name)
 		}
-		var last goAssignment
-		c.run.with(c.host, func(h *hostState) { last = h.goAssigned[name] })
-		if last.dir != role.Dir || !reflect.DeepEqual(last.value, v) {
-			continue
-		}
+	}
+	if own == nil {
+		return
+	}
+	for _, name := range work.Inputs(own) {
 		_, outranked := a.View(vars.Ranked{}).Outranked(name)
 		if !outranked {
 			c.notice(warning.DerivedDefault.Labelf("the role %s gets %s from its own earlier use, since a field that it assigns lasts like set_fact; "+
