@@ -63,12 +63,35 @@ func namesOf(lists ...[]Work) map[string]bool {
 
 // merged returns the combination of a and b, if they can be merged.
 func merged(a, b Work) (tasks.Task, bool) {
-	m, ok := a.Task.(tasks.Merger)
-	if !ok || !a.shared() || !b.shared() || a.section != b.section ||
+	if _, merges := a.Task.(tasks.Merger); !merges || !a.shared() || !b.shared() || a.section != b.section ||
 		a.Limits != b.Limits || !sameHandlers(a.Notify, b.Notify) || !slices.EqualFunc(a.tagSets(), b.tagSets(), slices.Equal) {
 		return nil, false
 	}
-	return m.Merge(b.Task)
+	return mergeTasks(a.Task, b.Task)
+}
+
+// mergeTasks calls the Merge method of a, if that speaks for the whole task.
+func mergeTasks(a, b tasks.Task) (tasks.Task, bool) {
+	m, ok := a.(tasks.Merger)
+	if !ok {
+		return nil, false
+	}
+	one, ok := m.Merge(b)
+	return one, ok && !outgrowsMerge(reflect.TypeOf(a))
+}
+
+// outgrowsMerge reports whether a type has the Merge method of a task that it embeds, but its own work,
+// effects or secrets. That method cannot know of them, so its result would lack them.
+func outgrowsMerge(t reflect.Type) bool {
+	inner, at := ownerOf(t, "Merge")
+	task := reflect.TypeFor[tasks.Task]()
+	if len(at) == 0 || !inner.Implements(task) && !reflect.PointerTo(inner).Implements(task) { // a helper is there for its Merge
+		return false
+	}
+	return slices.ContainsFunc([]string{"Probe", "Plan", "Effects", "Secrets"}, func(method string) bool {
+		owner, path := ownerOf(t, method)
+		return owner != nil && !slices.Equal(path[:min(len(path), len(at))], at)
+	})
 }
 
 // unified returns one task for two of the same name, if they are equal or merge without
@@ -77,11 +100,7 @@ func unified(a, b tasks.Task) (tasks.Task, bool) {
 	if reflect.DeepEqual(a, b) {
 		return a, true
 	}
-	m, ok := a.(tasks.Merger)
-	if !ok {
-		return nil, false
-	}
-	one, ok := m.Merge(b)
+	one, ok := mergeTasks(a, b)
 	return one, ok && one.String() == a.String()
 }
 

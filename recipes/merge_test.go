@@ -80,3 +80,62 @@ func TestCompatibleTasksMayShareAName(t *testing.T) {
 		t.Errorf("%+v", work)
 	}
 }
+
+// These embed a task that can be merged.
+type (
+	renamedSet   struct{ packages.Set }
+	probingSet   struct{ packages.Set }
+	planningSet  struct{ *packages.Set }
+	secretiveSet struct{ packages.Set }
+	nestedSet    struct{ probingSet }
+	mergingSet   struct{ probingSet }
+	aroundSet    struct{ mergingSet }
+
+	genericSet[T any]        struct{ packages.Set }
+	genericMergingSet[T any] struct{ probingSet }
+
+	helpedNote struct {
+		note
+		mergeHelper
+	}
+	mergeHelper struct{}
+)
+
+func (renamedSet) String() string                       { return "renamed" }
+func (probingSet) Probe() sh.Script                     { return "true" }
+func (*planningSet) Plan(string) (tasks.Change, error)  { return tasks.Change{}, nil }
+func (secretiveSet) Secrets() []sh.Secret               { return nil }
+func (genericSet[T]) Plan(string) (tasks.Change, error) { return tasks.Change{}, nil }
+
+func (m mergingSet) Merge(next tasks.Task) (tasks.Task, bool)           { return m.Set.Merge(next) }
+func (m genericMergingSet[T]) Merge(next tasks.Task) (tasks.Task, bool) { return m.Set.Merge(next) }
+func (mergeHelper) Merge(next tasks.Task) (tasks.Task, bool)            { return next, true }
+
+func TestInheritedMergeDropsNoWork(t *testing.T) {
+	set := packages.Set{Names: []string{"a"}}
+	probing := probingSet{set}
+	for _, c := range []struct {
+		task tasks.Task
+		want int
+	}{
+		{probing, 2}, {&probing, 2}, {&planningSet{&set}, 2}, {secretiveSet{set}, 2}, {nestedSet{probing}, 2}, {genericSet[int]{set}, 2},
+		{set, 1}, {&set, 1}, {renamedSet{set}, 1}, {struct{ packages.Set }{set}, 1}, {helpedNote{note: note{Name: "x"}}, 1},
+		{mergingSet{probing}, 1}, {&mergingSet{probing}, 1}, {aroundSet{mergingSet{probing}}, 1}, {genericMergingSet[int]{probing}, 1},
+	} {
+		s, err := build(t, func(h *recipes.Host) { h.Do(c.task, packages.Set{Names: []string{"b"}}) })
+		if err != nil {
+			t.Fatalf("%T: %v", c.task, err)
+		}
+		if got := len(s.Hosts[0].Work); got != c.want {
+			t.Errorf("%T and a set make %d tasks, want %d", c.task, got, c.want)
+		}
+	}
+}
+
+func TestInheritedMergeDoesNotUnifyNamesakes(t *testing.T) {
+	set := packages.Set{Names: []string{"a"}}
+	_, err := build(t, func(h *recipes.Host) { h.Do(probingSet{set}, set) })
+	if err == nil || !strings.Contains(err.Error(), "two different tasks") {
+		t.Errorf("got %v", err)
+	}
+}

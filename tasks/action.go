@@ -19,7 +19,8 @@ type Action interface {
 	// cannot tell. Two variables give the time of the change: $owed_boot is the
 	// boot ID, and $owed_at is the uptime in hundredths of a second, or "-"
 	// while the change is still in progress. An empty script means that the
-	// action is always needed.
+	// action is always needed. A type that embeds an action and does more in Do
+	// needs its own Paid, or that work is skipped along with the embedded one's.
 	Paid() sh.Script
 }
 

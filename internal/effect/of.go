@@ -22,7 +22,7 @@ func Of(task fmt.Stringer, got string) (e Effects, complete bool) {
 	if declares {
 		e = d.Effects(got)
 	}
-	if !declares || inherits(task, got, e) {
+	if !declares || inherits(reflect.ValueOf(task), got, e) {
 		own := Undeclared.Of(task.String())
 		return Manages(own).and(e), false
 	}
@@ -35,13 +35,19 @@ func (e Effects) and(other Effects) Effects {
 
 // inherits reports whether the effects are those of a task that this one embeds as a concrete
 // type. Go cannot tell an inherited method from one that returns the same.
-func inherits(task any, got string, e Effects) bool {
-	v := reflect.Indirect(reflect.ValueOf(task))
+func inherits(task reflect.Value, got string, e Effects) bool {
+	v := reflect.Indirect(task)
 	if v.Kind() != reflect.Struct {
 		return false
 	}
 	for field, f := range v.Fields() {
-		if !field.Anonymous || f.Kind() == reflect.Interface || !f.CanInterface() || f.Kind() == reflect.Pointer && f.IsNil() {
+		if !field.Anonymous || f.Kind() == reflect.Interface || f.Kind() == reflect.Pointer && f.IsNil() {
+			continue
+		}
+		if !f.CanInterface() { // its type is unexported, but may embed one that is not
+			if inherits(f, got, e) {
+				return true
+			}
 			continue
 		}
 		if inner, ok := f.Interface().(declarer); ok {
