@@ -10,6 +10,8 @@ import (
 	"text/template"
 
 	"go.yaml.in/yaml/v4"
+
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 // functions returns the template functions, which the package documentation lists. The
@@ -20,14 +22,59 @@ func functions() template.FuncMap {
 		"indent":  indent,
 		"nindent": func(width int, text string) string { return "\n" + indent(width, text) },
 		"join":    join,
-		"quote":   func(value any) (string, error) { return formatted(strconv.Quote(fmt.Sprint(value)), []any{value}) },
+		"quote":   quote,
 		"replace": func(from, to, text string) string { return strings.ReplaceAll(text, from, to) },
 		"lower":   strings.ToLower,
 		"upper":   strings.ToUpper,
 		"trim":    strings.TrimSpace,
 		"toJson":  toJSON,
 		"toYaml":  toYAML,
+
+		// Those of text/template would print the address of an optional value.
+		"print":   func(values ...any) string { return fmt.Sprint(pointees(values)...) },
+		"println": func(values ...any) string { return fmt.Sprintln(pointees(values)...) },
+		"printf":  func(format string, values ...any) string { return fmt.Sprintf(format, operands(format, values)...) },
 	}
+}
+
+// pointee follows a pointer that package fmt would print as an address, as {{.P}} does.
+func pointee(value any) any {
+	switch value.(type) {
+	case fmt.Formatter, fmt.Stringer, error:
+		return value
+	}
+	v := reflect.ValueOf(value)
+	if v.Kind() != reflect.Pointer || v.IsNil() {
+		return value
+	}
+	switch v.Elem().Kind() {
+	case reflect.Struct, reflect.Array, reflect.Slice, reflect.Map:
+		return value
+	}
+	return pointee(v.Elem().Interface())
+}
+
+func pointees(values []any) []any {
+	all := make([]any, len(values))
+	for i, value := range values {
+		all[i] = pointee(value)
+	}
+	return all
+}
+
+// aboutPointer matches a format with %p or %T.
+var aboutPointer = lazyregexp.New(`%[^a-zA-Z%]*[pT]`)
+
+// operands is like [pointees], unless the format asks for an address or a type.
+func operands(format string, values []any) []any {
+	if aboutPointer().MatchString(strings.ReplaceAll(format, "%%", "")) {
+		return values
+	}
+	return pointees(values)
+}
+
+func quote(value any) (string, error) {
+	return formatted(strconv.Quote(fmt.Sprint(pointee(value))), []any{value})
 }
 
 // orDefault treats a pointer as an optional value, so that false and 0 can be set.
@@ -54,13 +101,13 @@ func indent(width int, text string) string {
 }
 
 func join(separator string, list any) (string, error) {
-	v := reflect.ValueOf(list)
+	v := reflect.Indirect(reflect.ValueOf(list))
 	if v.Kind() != reflect.Slice && v.Kind() != reflect.Array {
 		return "", fmt.Errorf("got %T, want a list", list)
 	}
 	items := make([]string, v.Len())
 	for i := range items {
-		items[i] = fmt.Sprint(v.Index(i))
+		items[i] = fmt.Sprint(pointee(v.Index(i).Interface()))
 	}
 	return strings.Join(items, separator), noSecret(list)
 }

@@ -19,6 +19,10 @@
 //	toJson, toYaml
 //
 // They take the value last: {{.Names | join ", "}}.
+//
+// A pointer is an optional value, and functions use what it points to. As in
+// text/template, a nil pointer prints as "<nil>", and a nil in a map as
+// "<no value>", so guard them with if, with or default.
 package files
 
 import (

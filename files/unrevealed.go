@@ -36,10 +36,10 @@ func unrevealed(t *template.Template, name string, data any) error {
 			return value, nil
 		},
 		"printf": func(format string, values ...any) (string, error) {
-			return formatted(fmt.Sprintf(format, values...), values)
+			return formatted(fmt.Sprintf(format, operands(format, values)...), values)
 		},
-		"print":   func(values ...any) (string, error) { return formatted(fmt.Sprint(values...), values) },
-		"println": func(values ...any) (string, error) { return formatted(fmt.Sprintln(values...), values) },
+		"print":   func(values ...any) (string, error) { return formatted(fmt.Sprint(pointees(values)...), values) },
+		"println": func(values ...any) (string, error) { return formatted(fmt.Sprintln(pointees(values)...), values) },
 		"html":    func(values ...any) (string, error) { return formatted(template.HTMLEscaper(values...), values) },
 		"js":      func(values ...any) (string, error) { return formatted(template.JSEscaper(values...), values) },
 	})
@@ -70,6 +70,7 @@ func formatted(text string, values []any) (string, error) {
 // hides reports whether value is or contains a secret. A plain string that
 // contains the mask does not count.
 func hides(value any) bool {
+	value = pointee(value)
 	v := reflect.ValueOf(value)
 	return strings.Contains(fmt.Sprint(value), secret.Placeholder) && (v.Kind() != reflect.String || !strings.Contains(v.String(), secret.Placeholder))
 }
