@@ -24,7 +24,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -39,8 +38,10 @@ type Fact[T any] struct {
 	// Parse converts the probe's output, and must be pure. An error fails the host
 	// or, with [Use], the deferred task; see [ErrMissing].
 	//
-	// A value that is a [sh.Secret] or [tasks.Secretive] is masked in all later
-	// output of the run, as is the entire probe output of a Fact[sh.Secret].
+	// Each [sh.Secret] or [github.com/hrun-dev/hrun/tasks.Secretive] in the value,
+	// at any depth, is masked in all later output of the run, as is the entire probe
+	// output of a Fact[sh.Secret]. For any other type, an error is shown, so it must
+	// not quote a secret.
 	Parse func(printed string) (T, error)
 }
 
@@ -93,8 +94,8 @@ func (f Fact[T]) parse(printed string) (value T, secrets []sh.Secret, err error)
 		if err != nil && !errors.Is(err, ErrMissing) {
 			err = errSecret
 		}
-	case tasks.Secretive:
-		secrets = v.Secrets()
+	default:
+		secrets = secretsIn(v)
 	}
 	return value, secrets, err
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -79,5 +80,62 @@ func TestRefusedSecretIsNotQuoted(t *testing.T) {
 	}
 	if refused := p.Needs()[0].Refused; refused == nil || strings.Contains(refused.Error(), "hunter22") {
 		t.Error(refused)
+	}
+}
+
+type declaredSecret struct{ Text string }
+
+func (d declaredSecret) Secrets() []sh.Secret { return []sh.Secret{sh.NewSecret(d.Text)} }
+
+func TestSecretsWithinAFactAreConcealed(t *testing.T) {
+	type account struct {
+		User     string
+		Password sh.Secret
+	}
+	type private struct {
+		raw      string
+		password sh.Secret
+	}
+	password := sh.NewSecret("hunter22")
+	for name, c := range map[string]struct {
+		value any
+		want  string
+	}{
+		"a field":             {account{"app", password}, "hunter22"},
+		"a pointer":           {&password, "hunter22"},
+		"a list in a map":     {map[string][]*account{"db": {nil, {Password: password}}}, "hunter22"},
+		"an unexported field": {private{"hunter22", password}, "hunter22"},
+		"declared":            {declaredSecret{"hunter22"}, "hunter22"},
+		"declared within":     {struct{ All []declaredSecret }{[]declaredSecret{{"hunter22"}}}, "hunter22"},
+		"like a plain field":  {account{"admin", sh.NewSecret("admin")}, ""},
+		"empty":               {account{}, ""},
+		"a nil pointer":       {(*declaredSecret)(nil), ""},
+		"nil":                 {nil, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			fact := Fact[any]{Name: "db", Probe: "cat /db", Parse: func(string) (any, error) { return c.value, nil }}
+			known := recipes.Facts{}
+			known.Add("a", "db", "anything")
+			p, err := build(t, known, func(h *recipes.Host) {
+				fact.Of(h)
+				Use(h, fact, h.Host, "use", func(any) (tasks.Task, error) { return nil, nil })
+			})
+			if err != nil {
+				t.Fatal(err)
+			}
+			used, err := p.Stages[0].Hosts[0].Work[0].Task.(recipes.Deferred).Make([]recipes.Answer{{}})
+			if err != nil {
+				t.Fatal(err)
+			}
+			for how, secrets := range map[string][]sh.Secret{"Of": p.Concealed(), "Use": used.Secrets} {
+				got := ""
+				for _, s := range secrets {
+					got += s.Reveal()
+				}
+				if got != c.want {
+					t.Errorf("%s conceals %q, want %q", how, got, c.want)
+				}
+			}
+		})
 	}
 }
