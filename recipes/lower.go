@@ -196,7 +196,7 @@ func (l *lowering) branch(s *program.Step, b *branch) *program.Branch {
 	if b.function != nil && b.function.Source != nil {
 		source = *b.function.Source
 	}
-	return &program.Branch{Of: b.of.options.name, OfTitle: b.of.title, Once: b.effects.Once, Source: source, KeepsNothing: b.keepsNothing, Expand: func(r program.Result) (program.Expansion, error) {
+	expand := func(r program.Result) (program.Expansion, error) {
 		l := inner
 		result, err := resultOf(b.of, r)
 		if err != nil {
@@ -208,7 +208,11 @@ func (l *lowering) branch(s *program.Step, b *branch) *program.Branch {
 			e.Steps = l.steps(work)
 		}
 		return e, err
-	}}
+	}
+	return &program.Branch{
+		Of: b.of.options.name, OfTitle: b.of.title, Once: b.effects.Once, Source: source, KeepsNothing: b.keepsNothing,
+		MayConceal: l.host.play == nil || !l.host.play.sourceOf(b).PlainOutput, Expand: expand,
+	}
 }
 
 func markers(handlers []*Handler) (all []program.Marker) {

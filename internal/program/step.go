@@ -198,6 +198,8 @@ type Branch struct {
 	// might keep a result that is only expected, so a host calls it only once it has reached it.
 	KeepsNothing bool
 
+	MayConceal bool // the function may make a secret of the step's output
+
 	Expand func(Result) (Expansion, error)
 }
 

@@ -179,6 +179,7 @@ func (del *delegation) updateRemote(d *Host) {
 		del.outdated = false
 	}
 	remote.quiet = it.quiet
+	remote.mayBeSecret = it.mayBeSecret
 	remote.resultUsed = it.resultUsed
 	d.pending = it.host.pending || it.step.Exclusive && d.pending
 }

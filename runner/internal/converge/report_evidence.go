@@ -77,6 +77,9 @@ func (p plan) command(e report.Event) *report.Command {
 		}
 	} else if out := p.item.output; out != nil && out.Err == nil && e.Result == report.Changed {
 		c.Status, c.Stdout, c.Stderr = out.Status, ending(out.Stdout), ending(out.Stderr)
+		if p.item.mayBeSecret && c.Stdout+c.Stderr != "" { // the branch has not had the result yet
+			c.Stdout, c.Stderr = "(left out, since a function of After may make it a secret)\n", ""
+		}
 	}
 	if p.item.step.Hidden || c.Line+c.Stdout+c.Stderr == "" {
 		return nil

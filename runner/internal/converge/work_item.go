@@ -16,7 +16,7 @@ import (
 // After a takeover, worker_recovery.go and worker_replay.go fill it in from the journal.
 type item struct {
 	// Set when it is made and listed. Only [Host.matchMarkers] replaces the step, or a marker in notify. Later, a branch sets
-	// quiet and resultUsed on its source, [delegation.updateRemote] copies both, and an [Update] shortens notify.
+	// quiet, mayBeSecret and resultUsed on its source, [delegation.updateRemote] copies them, and an [Update] shortens notify.
 	step *program.Step
 	scope
 	host                 *Host       // that it runs on
@@ -26,6 +26,7 @@ type item struct {
 	when                 *item       // the marker that must be pending for the task to run; may be nil
 	body, rescue, always []*item     // the parts of a block
 	quiet                bool        // its output is not shown as progress, since a branch may yet declare that secret
+	mayBeSecret          bool        // nor with its result, since the source of that branch does not rule this out
 
 	// Replaced when the task is built anew, as by [item.resolve] and [delegation.updateRemote]:
 	task           tasks.Task // the step's task or, once a query is resolved, the one that it has built
@@ -134,6 +135,7 @@ func (h *Host) newItem(s *program.Step, in scope) *item {
 		h.pauses = true
 		if source := it.source(); source != nil {
 			source.quiet = true
+			source.mayBeSecret = source.mayBeSecret || s.Branch.MayConceal
 			source.resultUsed = true
 		}
 	case program.Barrier:
