@@ -211,7 +211,7 @@ func (l *lowering) branch(s *program.Step, b *branch) *program.Branch {
 	}
 	return &program.Branch{
 		Of: b.of.options.name, OfTitle: b.of.title, Once: b.effects.Once, Source: source, KeepsNothing: b.keepsNothing,
-		MayConceal: l.host.play == nil || !l.host.play.sourceOf(b).PlainOutput, Expand: expand,
+		MayConceal: l.host.play != nil && l.host.play.sourceOf(b).Conceals, Expand: expand,
 	}
 }
 

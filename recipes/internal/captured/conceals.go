@@ -3,13 +3,20 @@ package captured
 import (
 	"go/ast"
 	"slices"
-	"strings"
 )
 
-// leavesOutputPlain reports whether a function of After is known to make no secret of the output in its result.
-// A mistake would show a secret, while a needless doubt only hides the output from -vv.
-func leavesOutputPlain(fn *ast.FuncLit, keepsNothing bool) bool {
-	return fn != nil && (ignoresOutput(fn) || keepsNothing && makesNoSecret(fn))
+// concealsOutput reports whether a function of After uses the output in its result, and itself makes a secret. Any
+// wider doubt would take harmless output from the programs that read it in events. Fn may be nil.
+func concealsOutput(fn *ast.FuncLit) bool {
+	if fn == nil || ignoresOutput(fn) {
+		return false
+	}
+	for n := range ast.Preorder(fn.Body) {
+		if name, ok := n.(*ast.Ident); ok && (name.Name == "Conceal" || name.Name == "NewSecret") {
+			return true
+		}
+	}
+	return false
 }
 
 // ignoresOutput reports whether a function uses its result only for how the step has turned out.
@@ -34,26 +41,4 @@ func ignoresOutput(fn *ast.FuncLit) bool {
 		return true
 	})
 	return ignores
-}
-
-// makesNoSecret reports whether a function names no secret, and hands nothing to code that might make one.
-func makesNoSecret(fn *ast.FuncLit) bool {
-	hosts := parametersIn(fn, "Host")
-	for n := range ast.Preorder(fn.Body) {
-		switch n := n.(type) {
-		case *ast.Ident:
-			if n.Name == "Conceal" || strings.Contains(n.Name, "Secret") {
-				return false
-			}
-		case *ast.CallExpr:
-			if !onlyComputes(n) && !slices.Contains(hosts, receiverOfChain(n)) {
-				return false
-			}
-		case *ast.CompositeLit:
-			if _, ownType := n.Type.(*ast.Ident); ownType { // it may have a method Secrets
-				return false
-			}
-		}
-	}
-	return true
 }

@@ -41,7 +41,7 @@ type Function struct {
 	MayKeepHost bool // it is idle, but seems to have a host from elsewhere; see holders.go
 
 	KeepsNothing bool // it is known to do nothing else; see keeps.go
-	PlainOutput  bool // it is known to make no secret of its step's output; see conceals.go
+	Conceals     bool // it seems to make a secret of its step's output; see conceals.go
 	KeepsRandom  bool // it seems to keep a random value for the program
 
 	// Samples says that it sets a variable of the build, and reads something besides its result, such as a file.
@@ -88,7 +88,7 @@ func (f *File) Functions() map[int]Function {
 		sets := len(b.targets)+len(b.locals) > 0 // this includes the helpers that make its tasks
 		fn.KeepsNothing = !sets && !fn.UsesUp && f.calleeOnlyAddsWork(given, b.declaration, map[*ast.BlockStmt]bool{})
 		fn.KeepsRandom = fn.Collects && b.keepsDrawnValue(f.functionOf(given, b.declaration))
-		fn.PlainOutput = leavesOutputPlain(f.functionOf(given, b.declaration), fn.KeepsNothing)
+		fn.Conceals = concealsOutput(f.functionOf(given, b.declaration))
 		found[line] = fn
 	}
 	return found

@@ -26,7 +26,7 @@ type item struct {
 	when                 *item       // the marker that must be pending for the task to run; may be nil
 	body, rescue, always []*item     // the parts of a block
 	quiet                bool        // its output is not shown as progress, since a branch may yet declare that secret
-	mayBeSecret          bool        // nor with its result, since the source of that branch does not rule this out
+	mayBeSecret          bool        // nor with its result, since the source of that branch makes a secret
 
 	// Replaced when the task is built anew, as by [item.resolve] and [delegation.updateRemote]:
 	task           tasks.Task // the step's task or, once a query is resolved, the one that it has built
