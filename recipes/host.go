@@ -30,6 +30,7 @@ type Host struct {
 type draft struct {
 	building  bool // the roles of its stage are running
 	expanding bool // a function of [Host.After] is running
+	varies    bool // the recipe is built once for each value of its parameters
 	errs      []error
 	index     workIndex
 

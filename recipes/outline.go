@@ -98,6 +98,7 @@ func (h *Host) outline(stageTags []string) (steps []stepid.Step, named []*option
 		s.FileUse = h.play.fileUseOf(w)
 		if o := w.options; o != nil {
 			s.Name = o.name
+			s.Calls = o.calls
 			s.Tags = fmt.Sprint(stageTags, w.tags)
 			for _, cause := range o.causes {
 				s.Follows = append(s.Follows, cause.options.name)

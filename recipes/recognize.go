@@ -12,6 +12,7 @@ import (
 // recognition is how a step relates to those that have run.
 type recognition struct {
 	position string // its name unless it has run
+	calls    string // see [stepid.Step.Calls]
 	compared bool
 	matched  bool
 	followed bool // by [Host.After] in a later stage
@@ -87,7 +88,12 @@ func (p *Play) recognize(stages []hostOutline) {
 	for _, r := range ran {
 		taken[r.Name] = !foreign
 	}
-	for i, name := range stepid.Match(ran, stepid.Prints(steps...)) {
+	now := stepid.Prints(steps...)
+	names := stepid.Match(ran, now)
+	if foreign {
+		stepid.MatchByPlace(ran, now, names)
+	}
+	for i, name := range names {
 		o := named[i]
 		o.compared = true
 		o.matched = name != ""

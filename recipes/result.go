@@ -143,7 +143,8 @@ func (b *branch) rescues() bool {
 //
 // Any step of a stage that runs once has the result of the host that ran it. A step is Skipped
 // if its host had failed or was unreachable, and also, with a warning, if the run's limit or
-// filter leaves it out.
+// filter leaves it out. With [PerHost], the result is that of the task which the step's host has
+// got from the same line with its own parameters.
 //
 // Err keeps only the failure's message. Unlike with [Host.After], the task's output shows
 // as progress, so it must not be a new secret. In check mode, the rest of the recipe is reported
@@ -171,6 +172,11 @@ func (p *Play) Result(s Step) (r Result, known bool) {
 			return Result{}, false
 		}
 		p.noteResult(step, fact)
+		if fact == program.FilteredOut && h.play != p && !p.Filtered() {
+			p.Warn("%s", warning.UnselectedResult.Labelf("%s: the recipe gets an empty result for %s, since %s has other parameters, and no task of its own clearly corresponds to that; "+
+				"add the task on the same line for all values, under a name that does not depend on them", program.CallSite().Short(), s.title, h.Name))
+			return Result{Skipped: true}, true
+		}
 		if fact == program.FilteredOut { // on the other hosts too
 			break
 		}

@@ -87,7 +87,7 @@ func (p *Play) Stage(name string, hosts []inventory.Host, roles ...Role) *Stage 
 	s.adoptFlow(roles)
 	for _, in := range hosts {
 		h := newHost(in)
-		h.play, h.draft = p.playOf(in), draft{stage: len(p.Stages) + 1, place: place, within: name + ": ", building: true}
+		h.play, h.draft = p.playOf(in), draft{stage: len(p.Stages) + 1, place: place, within: name + ": ", building: true, varies: p.aside != nil}
 		if seen[in.Name] {
 			h.AddError(errors.New("the host is listed twice in the stage"))
 		}

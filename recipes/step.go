@@ -54,6 +54,9 @@ func (h *Host) Task(t tasks.Task) Step {
 	s := Step{h, t.String(), &options{}}
 	s.options.name = program.ResultName(s.title, fmt.Sprintf("%s, task %d", h.place, h.steps))
 	s.options.position = s.options.name
+	if h.varies {
+		s.options.calls = fmt.Sprint(program.UserStack()) // a helper may add unrelated tasks from one line
+	}
 	if caller := program.CallSite(); h.accepts(t, caller) {
 		h.append(Work{Task: t, options: s.options, caller: caller})
 	}

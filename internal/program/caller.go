@@ -43,7 +43,8 @@ func UserStack() (calls [16]Caller) {
 	n := 0
 	for _, pc := range stack[:runtime.Callers(2, stack[:])] {
 		frame, _ := runtime.CallersFrames([]uintptr{pc}).Next()
-		if n == len(calls) || strings.HasSuffix(frame.Function, "/recipes.(*Play).build") {
+		startsVariant := strings.HasSuffix(frame.Function, "/recipes.builds.build") // another may have paused around it
+		if n == len(calls) || startsVariant || strings.HasSuffix(frame.Function, "/recipes.(*Play).build") {
 			break
 		}
 		if !IsOwn(frame.Function) && !isStandard(frame.Function) {

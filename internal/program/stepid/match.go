@@ -3,6 +3,7 @@ package stepid
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -12,6 +13,7 @@ type Step struct {
 	Line               string // that has added it
 	YAMLLine           string // the user's line for a task in YAML, whose Line is in hrun
 	Name               string // of its result; may be empty
+	Calls              string // covers those that have led to Line; empty unless parameters differ between hosts
 	Content
 
 	StageNumber int      // from 1, before any filter
@@ -104,6 +106,9 @@ type Print struct {
 	// Since covers the work since the previous step with the same content, if there is one. That is all
 	// that tells such steps apart.
 	Since string
+
+	// Places cover [Step.Calls] with the stage's name, and with its number; see [MatchByPlace].
+	Places [2]string
 }
 
 // Indexes of [Print.Sums].
@@ -128,6 +133,9 @@ func Prints(stages ...[]Step) (all []Print) {
 			continue
 		}
 		p := Print{Name: s.Name, Sums: sumsOf(s)}
+		if s.Calls != "" {
+			p.Places = [...]string{s.Stage + s.Calls, strconv.Itoa(s.StageNumber) + " " + s.Calls}
+		}
 		if from, repeats := last[p.Sums[timeless]]; repeats {
 			var between []string
 			for _, other := range steps[from:i] {
@@ -167,6 +175,32 @@ func Match(ran, now []Print) []string {
 		}
 	}
 	return names
+}
+
+// MatchByPlace completes the names from [Match] for steps that are built with other parameters than those that
+// ran, and so may have another title. A place must have only one step left on each side.
+func MatchByPlace(ran, now []Print, names []string) {
+	for kind := range len(Print{}.Places) {
+		taken := map[string]bool{}
+		left := map[string][]int{}
+		for i, name := range names {
+			taken[name] = true
+			if name == "" {
+				left[now[i].Places[kind]] = append(left[now[i].Places[kind]], i)
+			}
+		}
+		free := map[string][]string{}
+		for _, p := range ran {
+			if !taken[p.Name] {
+				free[p.Places[kind]] = append(free[p.Places[kind]], p.Name)
+			}
+		}
+		for place, steps := range left {
+			if place != "" && len(steps) == 1 && len(free[place]) == 1 {
+				names[steps[0]] = free[place][0]
+			}
+		}
+	}
 }
 
 // grouped returns the indexes of the prints that are not settled, by their sums.
