@@ -21,7 +21,7 @@ import (
 // cannot be built, the host fails. Check mode reports it as waiting instead if
 // a planned change might fix the error. It also does so if the task is in sync
 // but a queried host has planned changes, or if a queried host does not exist
-// yet (see [Stage.Creates]).
+// yet (see [Stage.Creates]). A change is provisional if a queried host has planned changes.
 //
 // For a typed value from a single host, see Use in package recipes/facts.
 type Deferred struct {

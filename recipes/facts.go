@@ -124,7 +124,11 @@ func (p *Play) need(n Need) {
 // again once the fact is known. Facts with the same name on one host must have
 // the same probe. Package recipes/facts provides typed facts.
 //
-// A fact describes the host at the start of the run. For a value that changes
+// A host that the run's limit or filter leaves out is not asked. If the work of other
+// hosts needs the value, use [Play.Fact].
+//
+// A fact is read once: at the start of the run or, if the recipe first asks for it
+// after [Play.Result], once the stages so far have run. For a value that changes
 // during the run, use a [Deferred] task.
 func (h *Host) Fact(name string, probe sh.Script) (printed string, known bool) {
 	if h.play == nil {

@@ -10,9 +10,9 @@
 //		return nil
 //	}
 //
-// A fact describes the start of the run and does not change during it. For
-// values that the run itself produces, see [Use]. For --list-tasks, which contacts no
-// host, the built-in facts are those of a typical Debian server.
+// A fact is read once: at the start of the run, unless the recipe first asks for it after
+// [recipes.Play.Result]. For values that the run itself produces, see [Use]. For --list-tasks,
+// which contacts no host, the built-in facts are those of a typical Debian server.
 //
 // To define your own fact, create a [Fact] of any type.
 package facts
@@ -47,6 +47,8 @@ type Fact[T any] struct {
 
 // Of returns the fact for a host. If it is not known yet, Of requests it and
 // returns false. If Parse fails, Of returns false and the host fails.
+//
+// A host that the run leaves out is not asked. If other hosts need the value, use [Fact.On].
 func (f Fact[T]) Of(h *recipes.Host) (value T, known bool) {
 	printed, known := h.Fact(f.Name, f.Probe)
 	if !known {

@@ -92,6 +92,16 @@ func (f *hostForecasts) relyOn(cause string) {
 	}
 }
 
+// relyOnFacts says that the play goes by facts that are gathered now. After Play.Result, a run
+// gathers them with the changes made that a check has only planned.
+func (h *Host) relyOnFacts() {
+	if !h.fleet.cfg.Check || h.forecasts.shared.last.host == "" {
+		return
+	}
+	fc := h.forecast()
+	h.forecasts.relyOn(cmp.Or(h.forecasts.uncertainty(fc), fc.LastChange()))
+}
+
 // reliedOnChange returns the title of a change that may falsify a result which the play has used, or "".
 func (f *hostForecasts) reliedOnChange() string {
 	return f.titleOf(f.wide.reliedOn, f.shared.wide.reliedOn)
@@ -110,6 +120,9 @@ func (it *item) uncertainty(got string) string {
 	f := it.forecast()
 	if cause := cmp.Or(h.forecasts.uncertainty(f), it.localUncertainty()); cause != "" || it.marker() != nil || it.task == nil {
 		return cause
+	}
+	if it.changingSource != "" { // a deferred task is built from what that host prints before its changes
+		return "the changes of " + it.changingSource
 	}
 	machine := it.host.machine()
 	here := f.LastChange()

@@ -28,6 +28,7 @@ func (h *Host) Gather(ctx context.Context, needs []recipes.Need, independent boo
 	if i := slices.IndexFunc(needs, func(n recipes.Need) bool { return n.Host.Connection.Become.Enabled }); i >= 0 {
 		h.restoreLogin(needs[i].Host)
 	}
+	h.relyOnFacts()
 	h.events.Progress(factStage, h.Name, "gathering facts", "")
 	defer h.events.Progress("", h.Name, "", "")
 	var failed error
