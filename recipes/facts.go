@@ -81,6 +81,7 @@ type asked struct {
 	answers map[string]bool         // see [Play.noteAnswer]
 	needs   []Need
 	secrets []sh.Secret
+	unknown []unknownFact
 }
 
 // fact looks up a fact, and records a need if it is unknown. It returns an
@@ -137,6 +138,9 @@ func (h *Host) Fact(name string, probe sh.Script) (printed string, known bool) {
 	printed, known, err := h.play.fact(Need{Host: h.Host, Name: name, Probe: probe})
 	if err != nil {
 		h.AddError(err)
+	}
+	if !known {
+		h.noteUnknownFact(name)
 	}
 	return printed, known
 }
