@@ -6,33 +6,43 @@ import (
 	"strconv"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
 )
 
-// warnOfIdleNotifiers finds a task whose change an earlier copy makes, without causing the same work. Those that
-// are undone have work of their own.
+// warnOfIdleNotifiers finds a task whose change an earlier copy makes, without causing the same work. It has work
+// of its own if it is undone, and may have after a script.
 func (p *Play) warnOfIdleNotifiers(all sequence, undone []program.Undone) {
 	if !slices.ContainsFunc(all, func(w stagedWork) bool { return len(w.consequences()) > 0 }) {
 		return
 	}
-	first := make(map[string]stagedWork, len(all)) // of the identical tasks that came last, by name
-	for _, w := range all {
+	first := make(map[string]int, len(all)) // of the identical tasks that came last, by name
+	for i, w := range all {
 		title := w.Task.String()
-		earlier, found := first[title]
+		from, found := first[title]
 		switch {
 		case !w.alwaysReached():
 			delete(first, title)
-		case !found || !isCopy(*earlier.Work, *w.Work):
-			first[title] = w
-		case runsOnce(w.Task), slices.ContainsFunc(undone, func(u program.Undone) bool { return u.Task.String() == title }):
-		default:
-			for _, work := range w.consequences() {
-				if !slices.Contains(earlier.consequences(), work) {
-					p.Warn("%s", warning.IdleNotifier.Labelf("%s: a change of %s does not run %s, since %s has already made it", w.caller.Short(), title, work, earlier.caller.Short()))
-				}
-			}
+		case !found || !isCopy(*all[from].Work, *w.Work) || slices.ContainsFunc(all[from:i], stagedWork.isOpaque):
+			first[title] = i
+		case !slices.ContainsFunc(undone, func(u program.Undone) bool { return u.Task.String() == title }):
+			p.warnOfLostConsequences(*all[from].Work, *w.Work)
 		}
 	}
+}
+
+func (p *Play) warnOfLostConsequences(earlier, later Work) {
+	for _, work := range later.consequences() {
+		if !slices.Contains(earlier.consequences(), work) {
+			p.Warn("%s", warning.IdleNotifier.Labelf("%s: a change of %s does not run %s, since %s has already made it", later.caller.Short(), later.Task, work, earlier.caller.Short()))
+		}
+	}
+}
+
+// isOpaque reports whether the work may read or alter anything, as a script does.
+func (w stagedWork) isOpaque() bool {
+	e := w.effects()
+	return effect.Altering(e, false) == effect.Network || effect.Reading(e) == effect.Network
 }
 
 // isCopy reports whether two steps do the same as the same user.

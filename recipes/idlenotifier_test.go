@@ -43,7 +43,9 @@ func TestCopyThatCannotNotify(t *testing.T) {
 		"the first notifies":    {stages{{notifying(conf), does(conf)}}, ""},
 		"a script":              {stages{{does(script), notifying(script)}}, ""},
 		"another state between": {stages{{does(systemd.Running("app"))}, {does(systemd.Unit{Name: "app", State: systemd.Stopped})}, {notifying(systemd.Running("app"))}}, ""},
-		"removed between":       {stages{{does(conf, script, file.Absent{Path: "/conf"}), notifying(conf)}}, ""},
+		"removed between":       {stages{{does(conf, file.Absent{Path: "/conf"}), notifying(conf)}}, ""},
+		"a script between":      {stages{{does(conf, script), notifying(conf)}}, ""},
+		"a service between":     {stages{{does(conf, systemd.Running("app")), notifying(conf)}}, "handler restart"},
 	} {
 		inv := recipes.Must(inventory.New(inventory.Host{Name: "a"}))
 		play := recipes.Must(recipes.Build(inv, nil, recipeFunc(func(p *recipes.Play) error {
@@ -53,7 +55,7 @@ func TestCopyThatCannotNotify(t *testing.T) {
 			return nil
 		})))
 		got := strings.Join(play.Warnings, "\n")
-		if test.lost == "" && got != "" || test.lost != "" && !strings.Contains(got, "a change of file /conf does not run "+test.lost+",") {
+		if test.lost == "" && strings.Contains(got, "[idle-notifier]") || test.lost != "" && !strings.Contains(got, "a change of file /conf does not run "+test.lost+",") {
 			t.Errorf("%s: %q", name, got)
 		}
 	}

@@ -107,7 +107,7 @@ func TestSecretsWithinAFactAreConcealed(t *testing.T) {
 		"an unexported field": {private{"hunter22", password}, "hunter22"},
 		"declared":            {declaredSecret{"hunter22"}, "hunter22"},
 		"declared within":     {struct{ All []declaredSecret }{[]declaredSecret{{"hunter22"}}}, "hunter22"},
-		"like a plain field":  {account{"admin", sh.NewSecret("admin")}, ""},
+		"like a plain field":  {account{"admin", sh.NewSecret("admin")}, "admin"},
 		"empty":               {account{}, ""},
 		"a nil pointer":       {(*declaredSecret)(nil), ""},
 		"nil":                 {nil, ""},

@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// StoredFact returns the line on which a function stores a fact in a variable that it has not declared, given the
+// StoredFact returns the line on which a function adds a fact to a variable that it has not declared, given the
 // line that asks for the fact. It returns 0 if it finds none.
 func (f *File) StoredFact(asked int) (line int) {
 	ast.PreorderStack(f.syntax, nil, func(n ast.Node, around []ast.Node) bool {
@@ -54,13 +54,20 @@ func storeOf(asking *ast.AssignStmt, function ast.Node) token.Pos {
 		name := variableOf(s.Lhs[0])
 		switch {
 		case name == "" || name == "_" || s != asking && isCallOfHost(s.Rhs[0], function): // a step is no value
-		case !local[name]:
+		case !local[name] && collects(s):
 			return s.Pos()
 		default:
 			derived[name] = true
 		}
 	}
 	return token.NoPos
+}
+
+// collects reports whether an assignment adds to what its variable has. Any other is for one host at a time.
+func collects(s *ast.AssignStmt) bool {
+	_, indexes := s.Lhs[0].(*ast.IndexExpr)
+	call, calls := s.Rhs[0].(*ast.CallExpr)
+	return indexes || s.Tok == token.ADD_ASSIGN || calls && nameOf(call.Fun) == "append"
 }
 
 func isCallOfHost(e ast.Expr, function ast.Node) bool {

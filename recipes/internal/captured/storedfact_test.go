@@ -9,6 +9,7 @@ func TestStoredFact(t *testing.T) {
 		"byValue[v] = h.Name":                        true,
 		"text := v.String(); peers += text":          true,
 		"r.Peers = append(r.Peers, v)":               true,
+		"r.arch = v; h.Do(r.binary())":               false,
 		"h.Do(file.Content{Body: v})":                false,
 		"var own []string; own = append(own, v)":     false,
 		"if !known { complete = false }; count += 1": false,
