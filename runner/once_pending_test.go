@@ -25,9 +25,7 @@ func (l *lab) sharedSchema(version string, follow func(h *recipes.Host, change r
 func TestOnceStageGoesToTheHostWithItsPendingWork(t *testing.T) {
 	t.Parallel()
 	for name, follow := range map[string]func(*recipes.Host, recipes.Step, sh.Script){
-		"handler": func(h *recipes.Host, change recipes.Step, s sh.Script) {
-			change.Notify(h.Handler("migrate", command.Action{Script: s}))
-		},
+		"handler": migrating,
 		"condition": func(h *recipes.Host, change recipes.Step, s sh.Script) {
 			h.Task(command.Run{Name: "migrate", Script: s}).IfChanged(change)
 		},
@@ -47,16 +45,54 @@ func TestOnceStageGoesToTheHostWithItsPendingWork(t *testing.T) {
 			if planned := rec.on("c"); !strings.Contains(planned, "planned") {
 				t.Errorf("the check has nothing for c: %s", rec.results())
 			}
-			options := runner.Options{Dialers: via(holes{"b": true})} // a standby may be down
 			for _, want := range []struct {
 				log   string
 				warns bool
 			}{{"c", true}, {"cd", false}, {"cd", false}} {
-				result, err := l.client(options).Apply(t.Context(), final)
+				result, err := l.client(runner.Options{}).Apply(t.Context(), final)
 				if got := l.read("a", "log"); err != nil || got != want.log || (len(result.Warnings) > 0) != want.warns {
 					t.Errorf("migrated on %q, want %q; warnings: %v; error: %v", got, want.log, result.Warnings, err)
 				}
 			}
 		})
+	}
+}
+
+func migrating(h *recipes.Host, change recipes.Step, s sh.Script) {
+	change.Notify(h.Handler("migrate", command.Action{Script: s}))
+}
+
+func TestStandbyThatCannotBeAskedGetsOneWarning(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a", "b")
+	schema := l.sharedSchema("1", migrating)
+	result, err := l.client(runner.Options{Dialers: via(holes{"b": true})}).Apply(t.Context(), schema, schema)
+	if err != nil || len(result.Warnings) != 1 || !strings.HasPrefix(result.Warnings[0], "b: it is not known") {
+		t.Errorf("warnings: %q, error: %v", result.Warnings, err)
+	}
+}
+
+func TestStandbyIsAskedWithoutItsLock(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a", "b")
+	l.owe("b", "another recipe's")
+	l.while("b", func() {
+		result, err := l.client(runner.Options{}).Apply(t.Context(), l.sharedSchema("1", migrating))
+		if err != nil || len(result.Warnings) > 0 {
+			t.Errorf("warnings: %q, error: %v", result.Warnings, err)
+		}
+	})
+}
+
+func TestOnceStagesWithOneHandlerFinishIt(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a", "b")
+	schema := l.sharedSchema("1", migrating)
+	l.write("a", "broken", "")
+	_, _ = l.apply(t.Context(), runner.Options{Limit: "b"}, schema) // it fails
+	l.remove("a", "broken")
+	_, err := l.client(runner.Options{}).Apply(t.Context(), schema, schema)
+	if got := l.read("a", "log"); err != nil || got != "b" {
+		t.Errorf("migrated on %q: %v", got, err)
 	}
 }

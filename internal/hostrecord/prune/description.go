@@ -11,7 +11,8 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/effect/footprint"
-	"github.com/hrun-dev/hrun/tasks/sh"
+	"github.com/hrun-dev/hrun/internal/hosttask/builtin"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 // Key is a digest of something that identifies a task. It is stored on hosts, so it must be the same in
@@ -156,11 +157,11 @@ func (d *Description) Add(w Work, by Maker) {
 	}
 }
 
-// keepProbed keeps the paths that the probe of a task names, since the task does not say what it manages. That
+// keepProbed keeps the paths that the probe of a user's task names, since it does not say what it manages. That
 // may also be what is below them, except for a directory that the probe only passes on its way to another path.
 func (d *Description) keepProbed(task fmt.Stringer) {
-	t, ok := task.(interface{ Probe() sh.Script })
-	if !ok {
+	t, ok := task.(tasks.Task)
+	if !ok || builtin.Is(t) {
 		return
 	}
 	e := footprint.In("", string(t.Probe()))

@@ -13,7 +13,10 @@ import (
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/condition"
+	"github.com/hrun-dev/hrun/tasks/expect"
 	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // withLeftover returns a lab in which bob's file is one.
@@ -275,10 +278,11 @@ func TestTaskWithoutEffectsKeepsWhatItsProbeNames(t *testing.T) {
 	content := func(name string) tasks.Task {
 		return file.Content{Path: filepath.Join(l.root, name), Body: "x", Mode: 0o644}
 	}
+	preflight := expect.That{Condition: condition.Command{Name: "has space", Script: sh.Cmd("df", l.root)}}
 	tree := file.Tree{Path: filepath.Join(l.root, "site"), Entries: []file.Entry{{Name: "pages/index", Body: "x"}}}
 	l.recipe = recipe(func(h *recipes.Host) { h.Do(content("a b"), content("bob"), tree) })
 	l.apply()
-	l.recipe = recipe(func(h *recipes.Host) { h.Do(undeclared{content("a b")}, tree) })
+	l.recipe = recipe(func(h *recipes.Host) { h.Do(preflight, undeclared{content("a b")}, tree) })
 	l.expect("pruned beside a file", l.pruned(), "bob")
 	l.recipe = recipe(func(h *recipes.Host) { h.Do(content("a b"), undeclared{tree}) })
 	l.expect("pruned from a tree", l.pruned(), "")

@@ -8,13 +8,16 @@ import (
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/session"
 )
 
 // A stage that runs once may run on another host each time, but its markers stay on the host that has written them.
 // So the scheduler asks the standbys whether an earlier run has left one of them with work.
+//
+// Invariant: asking takes no lock and fails no host, since the run can do without a standby.
 
-// standbyPatience is how long the run waits for a standby that it would not otherwise connect to.
-const standbyPatience = 5 * time.Second
+// standbyPatience is how long the run waits for a host that it might not otherwise connect to.
+const standbyPatience = 10 * time.Second
 
 // markerItems returns the handlers and conditions of the parts.
 func markerItems(parts []*Part) (all []*item) {
@@ -27,39 +30,65 @@ func markerItems(parts []*Part) (all []*item) {
 // CanBeUnfinished reports whether the parts have any work that may be pending.
 func CanBeUnfinished(parts []*Part) bool { return len(markerItems(parts)) > 0 }
 
-// IsUnfinished reports whether an earlier run has left work pending that only these parts of the host can do. It makes
-// the host's first round trip if necessary. A host that cannot be asked does not fail, and counts as finished.
+// IsUnfinished reports whether an earlier run has left work pending that only these parts of the host will do. A host
+// that cannot be asked counts as finished, with a warning.
 func (h *Host) IsUnfinished(ctx context.Context, parts []*Part) bool {
 	own := markerItems(parts)
-	if len(own) == 0 || h.Failed() || h.Outcome.Absent() || h.conn.failedEarly() || !h.tryPrime(ctx, own) {
+	if len(own) == 0 || h.Failed() || h.Outcome.Absent() || h.conn.failedEarly() {
 		return false
 	}
+	listed := h.earlierMarkers(ctx)
 	others := markerItems(slices.DeleteFunc(slices.Clone(h.parts), func(p *Part) bool { return slices.Contains(parts, p) }))
-	isPending := func(file string) bool { return slices.Contains(h.handlers.leftover.files, file) }
 	return slices.ContainsFunc(own, func(it *item) bool {
-		m := *it.marker()
-		isShared := slices.ContainsFunc(others, func(other *item) bool { return other.marker().Name == m.Name })
-		return !isShared && slices.ContainsFunc(append(program.Inherited(m), m.File()), isPending)
+		doesIt := func(other *item) bool {
+			return other.marker().Name == it.marker().Name && (!other.lazy || other.reported)
+		}
+		return listed.has(*it.marker()) && !slices.ContainsFunc(others, doesIt)
 	})
 }
 
-// tryPrime is like [Host.prime] for a host that the run can do without, and reports whether it has succeeded.
-func (h *Host) tryPrime(ctx context.Context, wanted []*item) bool {
+// earlierMarkers asks the host at most once in a run.
+func (h *Host) earlierMarkers(ctx context.Context) leftover {
 	if h.seen.primed {
-		return true
+		return h.handlers.leftover
 	}
+	if h.handlers.asStandby == nil {
+		output, err := h.listWithoutLock(ctx)
+		if err != nil && ctx.Err() == nil {
+			h.events.WarnOf(h.Name, warning.LeftoverHandler.Labelf("%s: it is not known whether a stage that runs once has work pending here: %v", h.Name, fault.WithoutHost(err)))
+		}
+		h.handlers.asStandby = new(parseLeftover(output))
+	}
+	return *h.handlers.asStandby
+}
+
+func (h *Host) listWithoutLock(ctx context.Context) (output string, err error) {
 	defer h.events.Progress("", h.Name, "", "")
-	limited, cancel := fault.Within(ctx, standbyPatience)
+	if !h.Lock.held() {
+		defer h.Lock.require(h.Lock.required)
+		h.Lock.require(false)
+	}
+	ctx, cancel := fault.Within(ctx, standbyPatience)
 	defer cancel()
-	err := h.session.Connect(limited, 1)
-	if err == nil {
-		err = h.prime(ctx, wanted...)
-	}
+	defer h.session.Recover()
+	err = h.session.Connect(ctx, 1)
 	if err != nil {
-		h.Lock.Release()
-		h.session.Recover()
+		return "", err
 	}
-	return err == nil
+	results, err := h.run(ctx, session.Script{Purpose: session.Listing, Body: program.ListRecords, Timeout: standbyPatience})
+	if err != nil {
+		return "", err
+	}
+	return results[0].Stdout, results[0].Err
+}
+
+// has reports whether a marker is listed, under its name or one that it inherits.
+func (l leftover) has(m program.Marker) bool {
+	return slices.ContainsFunc(l.files, func(file string) bool {
+		listed, _ := program.MarkerOf(file)
+		_, inherits := program.Inherit(m, program.Record{Name: listed.Name, Notes: l.notes[file], Origin: l.origins[file]})
+		return file == m.File() || inherits
+	})
 }
 
 // WarnOfUnfinished says that a stage which runs once does so elsewhere, although this host has work left from it.

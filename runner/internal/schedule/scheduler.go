@@ -52,7 +52,9 @@ func (s *Scheduler) Run(ctx context.Context, now, later []*recipes.Stage) {
 		st.countEarlierFailures()
 	}
 	for i, st := range stages {
-		if st.addLateHosts() {
+		joined := st.addLateHosts()
+		moved := st.preferUnfinished(ctx)
+		if joined || moved {
 			s.lock(ctx, stages[i:])
 		}
 		if !s.Fleet.ConfirmsEachBatch() {

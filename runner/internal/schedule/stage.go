@@ -34,7 +34,6 @@ func (st *stage) run(ctx context.Context) {
 	if st.late == nil {
 		st.fleet.BeginStage(st.spec.Hosts)
 	}
-	st.preferUnfinished(ctx)
 	before := st.differences()
 	hosts := st.workers()
 	// If the one host is unreachable, nothing was started, so the next one takes over.
@@ -74,20 +73,22 @@ func (st *stage) workers() []*converge.Host {
 	return st.hosts[i : i+1]
 }
 
-// preferUnfinished has a stage that runs once go to the host on which an earlier run has left it unfinished.
-func (st *stage) preferUnfinished(ctx context.Context) {
+// preferUnfinished has a stage that runs once go to the host on which an earlier run has left it unfinished, and
+// reports whether that is another one.
+func (st *stage) preferUnfinished(ctx context.Context) (moved bool) {
 	if !st.spec.Once || st.spec.ReadOnly() || len(st.hosts) < 2 || st.stopped() {
-		return
+		return false
 	}
 	first := st.workers()[0]
 	standbys := filter(st.hosts, func(h *converge.Host) bool { return h != first && converge.CanBeUnfinished(st.partsOf(h)) })
 	unfinished := st.unfinished(ctx, standbys)
 	if len(unfinished) == 0 {
-		return
+		return false
 	}
 	unfinished = append(st.unfinished(ctx, []*converge.Host{first}), unfinished...)
 	st.hosts = slices.Concat(unfinished[:1], filter(st.hosts, func(h *converge.Host) bool { return h != unfinished[0] }))
 	st.fleet.InOrder(unfinished[1:], func(h *converge.Host) { h.WarnOfUnfinished(st.spec.Name) }, nil)
+	return unfinished[0] != first
 }
 
 func (st *stage) unfinished(ctx context.Context, hosts []*converge.Host) []*converge.Host {

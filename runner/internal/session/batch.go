@@ -3,10 +3,10 @@ package session
 import (
 	"errors"
 	"fmt"
-	"reflect"
 	"slices"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/hosttask/builtin"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/script/errexit"
 	"github.com/hrun-dev/hrun/internal/script/runas"
@@ -170,11 +170,7 @@ func (r Result) TimedOut() bool { return fault.Is[*fault.TimeoutError](r.Err) }
 // probeOf returns a task's probe in a form in which "set -e" works, although a guard is a condition. The built-in
 // tasks do that themselves for the scripts that they are given.
 func probeOf(t tasks.Task) sh.Script {
-	kind := reflect.TypeOf(t)
-	if kind.Kind() == reflect.Pointer {
-		kind = kind.Elem()
-	}
-	if program.IsOwn(kind.PkgPath() + ".") {
+	if builtin.Is(t) {
 		return t.Probe()
 	}
 	return errexit.Isolated(t.Probe())
