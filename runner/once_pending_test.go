@@ -1,11 +1,14 @@
 package runner_test
 
 import (
+	"context"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -95,4 +98,23 @@ func TestOnceStagesWithOneHandlerFinishIt(t *testing.T) {
 	if got := l.read("a", "log"); err != nil || got != "b" {
 		t.Errorf("migrated on %q: %v", got, err)
 	}
+}
+
+func TestStandbyThatTakesOverIsWaitedFor(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a", "b")
+	l.owe("b", "migrate")
+	l.while("b", func() {
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		stopsWaiting := report.Func(func(e report.Event) {
+			if e.Kind == report.Progress && e.Host == "b" && strings.HasPrefix(e.Line, "held by ") {
+				cancel()
+			}
+		})
+		_, err := l.apply(ctx, runner.Options{Reporter: stopsWaiting, LockWait: time.Hour}, l.sharedSchema("1", migrating))
+		if ctx.Err() == nil {
+			t.Errorf("the run has not waited: %v", err)
+		}
+	})
 }

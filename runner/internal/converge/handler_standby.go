@@ -91,6 +91,9 @@ func (l leftover) has(m program.Marker) bool {
 	})
 }
 
+// TakeOver says that a standby will do its stage, so it is to be locked like any host with work.
+func (h *Host) TakeOver() { h.eager = true }
+
 // WarnOfUnfinished says that a stage which runs once does so elsewhere, although this host has work left from it.
 func (h *Host) WarnOfUnfinished(stage string) {
 	h.events.WarnOf(h.Name, warning.LeftoverHandler.Labelf("%s: stage %s has pending work here from an earlier run, but runs on another host that has some too; apply again", h.Name, stage))

@@ -87,6 +87,7 @@ func (st *stage) preferUnfinished(ctx context.Context) (moved bool) {
 	}
 	unfinished = append(st.unfinished(ctx, []*converge.Host{first}), unfinished...)
 	st.hosts = slices.Concat(unfinished[:1], filter(st.hosts, func(h *converge.Host) bool { return h != unfinished[0] }))
+	unfinished[0].TakeOver()
 	st.fleet.InOrder(unfinished[1:], func(h *converge.Host) { h.WarnOfUnfinished(st.spec.Name) }, nil)
 	return unfinished[0] != first
 }
