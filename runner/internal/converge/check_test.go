@@ -129,7 +129,7 @@ func TestCheckPlansFromWhatEarlierChangesWillLeave(t *testing.T) {
 		check:   true,
 		work:    steps{differs("x"), deferred("a", "web1"), inSync("b", manages("a"))},
 		on:      incidents{"run token": {prints("1")}},
-		results: "x planned, a planned, b waiting",
+		results: "x planned, a planned provisionally, b waiting",
 	}})
 }
 

@@ -162,8 +162,8 @@ func TestEntryThatAppearsBeforeTheChangeIsKept(t *testing.T) {
 	// The record starts after the guard, and reads the free space first.
 	l.prelude = fmt.Sprintf(`stat() { [ "$1" != -f ] || [ -e %[1]s ] || printf theirs >%[1]s; command stat "$@"; }`, l.path("site/late"))
 	l.apply(work(func(h *recipes.Host) {
-		h.Do(file.Tree{Path: l.path("site"), Entries: []file.Entry{{Name: "late", Body: "theirs"}, {Name: "new"}}})
-		h.Do(file.Content{Path: l.path("site/late"), Body: "ours"})
+		tree := h.Task(file.Tree{Path: l.path("site"), Entries: []file.Entry{{Name: "late", Body: "theirs"}, {Name: "new"}}})
+		h.Task(file.Content{Path: l.path("site/late"), Body: "ours"}).IfChanged(tree)
 	}))
 	l.prelude = ""
 	l.mustUndo(undo.Recipe{})
