@@ -3,6 +3,7 @@ package journal_test
 import (
 	"fmt"
 	"maps"
+	"os"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -129,5 +130,34 @@ func TestALostConditionalCommandIsReportedAlthoughItsMarkerIsGone(t *testing.T) 
 	}
 	if diff := cmp.Diff(map[string]string{"/a1/conf": "new", "/a1/log": "migrate"}, l.files()); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+// unfinishedOnce is a stage that runs once, and whose handler an earlier run has left pending on b2.
+func unfinishedOnce(l *lab) setup {
+	if err := os.MkdirAll(l.path("state", "b2", "owed"), 0o755); err != nil {
+		l.t.Fatal(err)
+	}
+	l.write("boot 1\n", "state", "b2", "owed", "to-restart")
+	return stages(func(p *recipes.Play) {
+		p.StageOnce("once", l.hosts, role(func(h *recipes.Host) { l.configure(h, nil) }))
+		p.Stage("last", l.hosts[:2], role(func(h *recipes.Host) { h.Do(word{l.path(h.Name, "last"), "yes"}) }))
+	})
+}
+
+func TestWorkersAgreeOnTheHostOfAnUnfinishedOnceStage(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	s := unfinishedOnce(l)
+	got := l.run(l.engine(s).Client(t.Context()), s)
+	if diff := cmp.Diff(map[string]string{"/b2/conf": "new", "/b2/restarted": "yes", "/a1/last": "yes", "/b1/last": "yes"}, l.files()); diff != "" {
+		t.Fatalf("%+v (-want +got):\n%s", got, diff)
+	}
+	n := 0
+	for !t.Failed() && takeOver(t, scenario{setup: unfinishedOnce}, false, func(queue string, page int) bool { return queue == "b" && page == n }) {
+		n++
+	}
+	if n == 0 {
+		t.Error("no worker has died")
 	}
 }
