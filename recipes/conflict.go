@@ -86,12 +86,27 @@ func (w Work) alwaysReached() bool {
 
 // isDeliberate reports whether two tasks are meant to follow each other, and the first has a purpose.
 func (s sequence) isDeliberate(c secondrun.Conflict) bool {
+	if c.EarlierRemoves { // it clears the path for the later one
+		return true
+	}
 	earlier, later := s[c.Earlier], s[c.Later]
+	if !c.LaterRemoves && !areOrdered(earlier, later) {
+		return false
+	}
+	if earlier.stage != later.stage { // handlers and other hosts may use it in between
+		return true
+	}
+	files := earlier.effects().Alters
+	return slices.ContainsFunc(s[c.Earlier+1:c.Later], func(w stagedWork) bool { return w.mayUse(files) })
+}
+
+// areOrdered reports whether a recipe has added two tasks as a sequence, and not as two states.
+func areOrdered(a, b stagedWork) bool {
 	isStep := func(w stagedWork) bool { return !w.shared() || w.section.block != nil }
-	sameThing := earlier.stage == later.stage && earlier.Task.String() == later.Task.String() // which Do refuses
-	ordered := isStep(earlier) && isStep(later) || sameThing || c.EarlierRemoves || c.LaterRemoves
-	uses := func(w stagedWork) bool { return w.mayUse(earlier.effects().Alters) }
-	return ordered && (c.EarlierRemoves || earlier.stage != later.stage || slices.ContainsFunc(s[c.Earlier+1:c.Later], uses))
+	if isStep(a) && isStep(b) {
+		return true
+	}
+	return a.stage == b.stage && a.Task.String() == b.Task.String() // Do would have refused that
 }
 
 // mayUse reports whether the work may use some files for more than editing them.

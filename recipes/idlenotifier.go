@@ -10,8 +10,8 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 )
 
-// warnOfIdleNotifiers finds a task whose change an earlier copy makes, without causing the same work. It has work
-// of its own if it is undone, and may have after a script.
+// warnOfIdleNotifiers finds a task that cannot trigger its handlers or conditional tasks, because an earlier copy
+// makes the change. It skips the copy if another task or a script between the two may undo that change.
 func (p *Play) warnOfIdleNotifiers(all sequence, undone []program.Undone) {
 	if !slices.ContainsFunc(all, func(w stagedWork) bool { return len(w.consequences()) > 0 }) {
 		return

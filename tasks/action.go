@@ -19,8 +19,10 @@ type Action interface {
 	// cannot tell. Two variables give the time of the change: $owed_boot is the
 	// boot ID, and $owed_at is the uptime in hundredths of a second, or "-"
 	// while the change is still in progress. An empty script means that the
-	// action is always needed. A type that embeds an action and does more in Do
-	// needs its own Paid, or that work is skipped along with the embedded one's.
+	// action is always needed.
+	//
+	// A type that embeds an action inherits this method. If its Do does more, it needs
+	// its own Paid; otherwise hrun skips all of Do when the embedded action is unnecessary.
 	Paid() sh.Script
 }
 

@@ -303,23 +303,16 @@ func runGoRole(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 	run := c.followUp
 	c.followUp = func(w *walker) error {
 		w.handlers.declare(w, role, extend(handlers, t.conditions...))
-		assign := func(w *walker) error {
+		err := w.runAndAssign(run, func(w *walker) {
 			if doubt == nil {
 				t.assign(w, work.Assigned)
-			} else {
-				for name := range work.Assigned.Set.All {
-					w.markUnknown([]string{name.(string)}, doubt.Cause)
-				}
-				w.markRolesUnknown([]*project.Role{{Vars: &work.Assigned.Included}}, *doubt)
+				return
 			}
-			return nil
-		}
-		done := w.pushContinuation(assign)
-		err := run(w)
-		done()
-		if err == nil || err == errEndRole {
-			_ = assign(w) // which never fails
-		}
+			for name := range work.Assigned.Set.All {
+				w.markUnknown([]string{name.(string)}, doubt.Cause)
+			}
+			w.markRolesUnknown([]*project.Role{{Vars: &work.Assigned.Included}}, *doubt)
+		})
 		if err != nil {
 			return err
 		}

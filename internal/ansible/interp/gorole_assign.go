@@ -40,6 +40,21 @@ func (t *translator) noteLate(w *walker, names []string, unknown *jinja.Unknown)
 	}
 }
 
+// runAndAssign runs the steps of a Go role, and calls assign unless they fail. A lookahead that passes
+// their end calls it too.
+func (w *walker) runAndAssign(run func(*walker) error, assign func(*walker)) error {
+	done := w.pushContinuation(func(w *walker) error {
+		assign(w)
+		return nil
+	})
+	err := run(w)
+	done()
+	if err == nil || err == errEndRole {
+		assign(w)
+	}
+	return err
+}
+
 // assignFor gives the host the variables that the role had assigned when it added a step.
 func (w *walker) assignFor(code *goStep) {
 	if code.assigned != nil {

@@ -238,18 +238,10 @@ func runBranch(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 			}
 		}
 		unsure.mark(w, &t)
-		assign := func(w *walker) error {
+		return w.runAndAssign(run, func(w *walker) {
 			t.assign(w, assigned)
 			unsure.mark(w, &t) // a step in YAML brings its own values
-			return nil
-		}
-		done := w.pushContinuation(assign)
-		err := run(w)
-		done()
-		if err == nil || err == errEndRole {
-			_ = assign(w) // which never fails
-		}
-		return err
+		})
 	}
 	return nil, nil
 }

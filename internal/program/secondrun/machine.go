@@ -36,19 +36,33 @@ func (m machine) run(steps []*step) {
 
 // apply makes as much of the step's change as is known.
 func (m machine) apply(s *step) {
-	if m.applyModel(s) == nil {
+	err := m.applyModel(s)
+	if err == nil {
 		return
 	}
 	view := m.view(s)
-	isUntouched := m.lacks(s) && view.Cause(s.files[:1]) == ""
 	switch {
-	case m.lacks(s) && s.creates() && m.create(s, effect.Content{}) == nil:
-		m.opaque[s] = true
-	case !s.modeled || m.opaque[s] || m.lacksDirectory(s):
-	case isUntouched && m.create(s, effect.Text("")) == nil && m.applyModel(s) == nil: // it edits a file that hosts already have
-	default:
-		view.Record(forecast.Change{Effects: effect.Effects{Alters: s.files}})
+	case m.lacksDirectory(s): // the task fails, and changes nothing
+		return
+	case m.lacks(s) && s.creates():
+		err = m.create(s, effect.Content{})
+		m.opaque[s] = err == nil
+	case !s.modeled || m.opaque[s]:
+		return
+	case m.lacks(s) && view.Cause(s.files[:1]) == "": // it edits a file that hosts already have
+		err = m.applyToEmptyFile(s)
 	}
+	if err != nil && s.modeled {
+		view.Record(forecast.Change{Effects: effect.Effects{Alters: s.files}}) // its files are unknown from now on
+	}
+}
+
+func (m machine) applyToEmptyFile(s *step) error {
+	err := m.create(s, effect.Text(""))
+	if err != nil {
+		return err
+	}
+	return m.applyModel(s)
 }
 
 func (m machine) applyModel(s *step) error {

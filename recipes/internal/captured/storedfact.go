@@ -53,7 +53,8 @@ func storeOf(asking *ast.AssignStmt, function ast.Node) token.Pos {
 		}
 		name := variableOf(s.Lhs[0])
 		switch {
-		case name == "" || name == "_" || s != asking && isCallOfHost(s.Rhs[0], function): // a step is no value
+		case name == "" || name == "_":
+		case s != asking && isCallOfHost(s.Rhs[0], function): // it returns a step, which does not hold the fact
 		case !local[name] && collects(s):
 			return s.Pos()
 		default:
