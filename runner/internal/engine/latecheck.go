@@ -63,8 +63,8 @@ func (l *lateCheck) verify(ctx context.Context) error {
 	if l.reads && l.skipped {
 		l.takeBaseline()
 	}
+	l.refuseUnrepeatedReads() // first, since its error names the task, and does not depend on other reads of the process
 	l.reportUntestable()
-	l.refuseUnrepeatedReads()
 	added, gone := l.differ(l.late.changed, l.suspect)
 	ownAdded, ownGone := l.ownDifference(added)
 	added, gone = added.With(ownAdded), gone.With(ownGone)
