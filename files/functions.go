@@ -44,8 +44,11 @@ func pointee(value any) any {
 		return value
 	}
 	v := reflect.ValueOf(value)
-	if v.Kind() != reflect.Pointer || v.IsNil() {
+	if v.Kind() != reflect.Pointer {
 		return value
+	}
+	if v.IsNil() { // %d would print it as 0
+		return nil
 	}
 	switch v.Elem().Kind() {
 	case reflect.Struct, reflect.Array, reflect.Slice, reflect.Map:
@@ -101,15 +104,27 @@ func indent(width int, text string) string {
 }
 
 func join(separator string, list any) (string, error) {
+	items, err := itemsOf(list)
+	if err != nil {
+		return "", err
+	}
+	texts := make([]string, len(items))
+	for i, item := range items {
+		texts[i] = fmt.Sprint(pointee(item))
+	}
+	return strings.Join(texts, separator), noSecret(list)
+}
+
+func itemsOf(list any) ([]any, error) {
 	v := reflect.Indirect(reflect.ValueOf(list))
 	if v.Kind() != reflect.Slice && v.Kind() != reflect.Array {
-		return "", fmt.Errorf("got %T, want a list", list)
+		return nil, fmt.Errorf("got %T, want a list", list)
 	}
-	items := make([]string, v.Len())
+	items := make([]any, v.Len())
 	for i := range items {
-		items[i] = fmt.Sprint(pointee(v.Index(i).Interface()))
+		items[i] = v.Index(i).Interface()
 	}
-	return strings.Join(items, separator), noSecret(list)
+	return items, nil
 }
 
 func toJSON(value any) (string, error) {

@@ -49,19 +49,18 @@ func TestFunctionsRefuseSecrets(t *testing.T) {
 func TestFunctionsFollowPointers(t *testing.T) {
 	data := map[string]any{
 		"S": new("hi"), "I": new(5), "Deep": new(new(false)), "Time": new(time.Second), "URL": &url.URL{Scheme: "http", Host: "a"},
-		"List": []*int{new(1), new(2)}, "Mixed": []any{new("a"), nil}, "Optional": &[]string{"a", "b"},
+		"List": []*int{new(1), new(2)}, "Mixed": []any{new("a"), 1}, "Optional": &[]string{"a", "b"},
 		"Mask": new("(secret)"), "Unset": (*string)(nil), "Map": map[string]any{"n": nil},
 	}
 	for source, want := range map[string]string{
 		`{{.S | quote}} {{.I | quote}} {{.Deep | quote}}`:               `"hi" "5" "false"`,
 		`{{.Time | quote}} {{.URL | quote}}`:                            `"1s" "http://a"`,
-		`{{join "," .List}} {{join "," .Mixed}} {{join "," .Optional}}`: "1,2 a,<nil> a,b",
+		`{{join "," .List}} {{join "," .Mixed}} {{join "," .Optional}}`: "1,2 a,1 a,b",
 		`{{print .S .I}} {{printf "%s:%03d %%p" .S .I}} {{println .I}}`: "hi5 hi:005 %p 5\n",
 		`{{printf "%T" .S}}`: "*string",
 		`{{upper .S}} {{trim .S}} {{replace "h" "" .S}}{{indent 1 .S}}`: "HI hi i hi",
 		`{{toJson .List}} {{toYaml .S}} {{html .S}} {{default 1 .I}}`:   "[1,2] hi hi 5",
 		`{{.Mask}} {{quote .Mask}} {{print .Mask}}`:                     `(secret) "(secret)" (secret)`,
-		`{{.Unset}} {{.Map.n}}`:                                         "<nil> <no value>",
 		`{{.Unset | default "x" | quote}} {{.Map.n | default "y"}}`:     `"x" y`,
 	} {
 		if got, err := files.RenderFS(fstest.MapFS{"t": {Data: []byte(source)}}, "t", data); got != want || err != nil {

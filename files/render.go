@@ -20,9 +20,9 @@
 //
 // They take the value last: {{.Names | join ", "}}.
 //
-// A pointer is an optional value, and functions use what it points to. As in
-// text/template, a nil pointer prints as "<nil>", and a nil in a map as
-// "<no value>", so guard them with if, with or default.
+// A pointer is an optional value, and functions use what it points to. It is an
+// error to print nil, which text/template would write as "<nil>" or "<no value>".
+// Guard such a value with if, with or default.
 package files
 
 import (
@@ -34,8 +34,6 @@ import (
 	"strings"
 	"sync"
 	"text/template"
-
-	"github.com/hrun-dev/hrun/internal/secret"
 )
 
 //go:embed *.tmpl ocf/*
@@ -47,7 +45,7 @@ func Render(name string, data any) (string, error) {
 	name += ".tmpl"
 	if parsed, ok := builtIn()[name]; ok {
 		var b strings.Builder
-		if t, err := parsed(); err == nil && t.Execute(&b, data) == nil && !masked(b.String()) {
+		if t, err := parsed(); err == nil && t.Execute(&b, data) == nil && !hasPlaceholder(b.String()) {
 			return b.String(), nil
 		}
 	}
@@ -109,9 +107,6 @@ func parseFiles(read func(string) ([]byte, error), name string, parts []string) 
 	return t, nil
 }
 
-// masked reports whether the text may contain what a secret prints.
-func masked(text string) bool { return strings.Contains(strings.ToLower(text), secret.Placeholder) }
-
 func render(read func(string) ([]byte, error), name string, data any, parts []string) (string, error) {
 	t, err := parseFiles(read, name, parts)
 	if err != nil {
@@ -121,8 +116,8 @@ func render(read func(string) ([]byte, error), name string, data any, parts []st
 	if err := t.Execute(&b, data); err != nil {
 		return "", templateError(name, err)
 	}
-	if masked(b.String()) {
-		if err := unrevealed(t, name, data); err != nil {
+	if hasPlaceholder(b.String()) {
+		if err := findPlaceholder(t, name, data); err != nil {
 			return "", err
 		}
 	}

@@ -2,6 +2,8 @@ package files
 
 import (
 	"errors"
+	"net"
+	"net/url"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -52,5 +54,40 @@ func TestTemplateThatPrintsSecretIsRefused(t *testing.T) {
 	const right = "# Logs have (secret) in its place.\n{{.User}}:{{.Password.Reveal}} {{.Connected | printf \"%.0s\"}}{{.Text}} {{print .Text}}{{\"(secret)\"}}\n"
 	if text, err := render(right); err != nil || text != "# Logs have (secret) in its place.\napp:hunter22 it reads (secret) it reads (secret)(secret)\n" {
 		t.Errorf("rendered %q, %v", text, err)
+	}
+}
+
+// optional prints its nil as an empty text.
+type optional struct{}
+
+func (*optional) String() string { return "" }
+
+func TestTemplateThatPrintsNilIsRefused(t *testing.T) {
+	data := map[string]any{
+		"Port": (*int)(nil), "Null": nil, "Map": map[string]any{}, "Mixed": []any{"a", nil}, "IP": net.ParseIP("no address"),
+		"URL": (*url.URL)(nil), "Optional": (*optional)(nil), "List": []string(nil), "Text": "<nil>",
+	}
+	render := func(body string) (string, error) {
+		return RenderFS(fstest.MapFS{"app.conf": {Data: []byte("# <nil>\n" + body)}}, "app.conf", data)
+	}
+	for _, action := range []string{
+		".Port", ".Null", ".IP", ".URL", `index .Map "missing"`, `printf "%d" .Port`, `printf "%s" .Null`, "print .Port",
+		".Port | quote | upper", `join "," .Mixed`,
+	} {
+		text, err := render("port={{" + action + "}}")
+		got, ok := errors.AsType[*TemplateError](err)
+		if !ok || text != "" || got.Line != 2 || got.At != action || !strings.Contains(err.Error(), "is nil") {
+			t.Errorf("%s: rendered %q, %v", action, text, err)
+		}
+	}
+	for body, want := range map[string]string{
+		`{{with .Port}}{{.}}{{end}}{{.Null | default 80}}`:  "80",
+		`{{.Optional}}{{.List}} {{.Text}} {{toJson .Port}}`: "[] <nil> null",
+		`{{if eq (printf "%v" .Port) "<nil>"}}unset{{end}}`: "unset",
+	} {
+		text, err := render(body)
+		if err != nil || text != "# <nil>\n"+want {
+			t.Errorf("%s: rendered %q, %v", body, text, err)
+		}
 	}
 }
