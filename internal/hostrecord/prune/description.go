@@ -97,6 +97,8 @@ type Description struct {
 	managed map[string]map[effect.Resource]*use // by the inventory name of the machine
 	needed  map[effect.Resource]bool            // on any of those machines
 
+	undeclared string // the name of a task that may manage any path; may be empty
+
 	ran      map[Key]bool
 	named    map[Key]bool // see [Description.Named]
 	doubts   map[Key]bool
@@ -138,7 +140,7 @@ func (d *Description) Add(w Work, by Maker) {
 		d.Need(r)
 	}
 	if slices.ContainsFunc(e.Alters, func(r effect.Resource) bool { return r.Kind == effect.Undeclared }) {
-		d.keepProbed(w.Task)
+		d.addUndeclared(w.Task)
 	}
 	isCommand := slices.ContainsFunc(e.Alters, func(r effect.Resource) bool { return r.Kind == effect.Anything })
 	by.Varies = by.Varies || w.Unverified
@@ -157,28 +159,18 @@ func (d *Description) Add(w Work, by Maker) {
 	}
 }
 
-// keepProbed keeps the paths that the probe of a user's task names, since it does not say what it manages. That
-// may also be what is below them, except for a directory that the probe only passes on its way to another path.
-func (d *Description) keepProbed(task fmt.Stringer) {
+// addUndeclared takes a task that does not say what it manages. If it is a user's, that may be any path. Those that
+// its probe names are certainly needed.
+func (d *Description) addUndeclared(task fmt.Stringer) {
 	t, ok := task.(tasks.Task)
 	if !ok || builtin.Is(t) {
 		return
 	}
+	d.undeclared = max(d.undeclared, t.String())
 	e := footprint.In("", string(t.Probe()))
-	var names []string
 	for _, r := range slices.Concat(e.Reads, e.Alters) {
-		known, _, _ := strings.Cut(r.Name, effect.Wildcard)
-		if path.IsAbs(known) && known != "/" {
+		if path.IsAbs(r.Name) {
 			d.Need(r)
-			names = append(names, strings.TrimSuffix(r.Name, "/"))
-		}
-	}
-	slices.Sort(names)
-	names = slices.Compact(names)
-	for _, name := range names {
-		next, _ := slices.BinarySearch(names, name+"/")
-		if next == len(names) || !strings.HasPrefix(names[next], name+"/") {
-			d.MayManage(name)
 		}
 	}
 }

@@ -64,6 +64,8 @@ func (d *Description) doubtOfTask(c claim) doubt {
 		return doubt{reason: "its task may only have been left out"}
 	case !slices.Contains(c.variants, d.Variant):
 		return doubt{reason: "it is from a run with other extra variables or facts"}
+	case d.undeclared != "" && isPath(c.Resource):
+		return doubt{reason: d.undeclared + " does not declare its Effects, and so may manage it"}
 	}
 	return doubt{}
 }

@@ -2,6 +2,7 @@ package prune_test
 
 import (
 	"context"
+	"encoding/base64"
 	"errors"
 	"os"
 	"path/filepath"
@@ -273,17 +274,31 @@ type undeclared struct{ tasks.Task }
 
 func (u undeclared) String() string { return "my " + u.Task.String() }
 
-func TestTaskWithoutEffectsKeepsWhatItsProbeNames(t *testing.T) {
+// computing is like undeclared, but its probe does not spell out any path.
+type computing struct{ undeclared }
+
+func (c computing) Probe() sh.Script {
+	return `eval "$(` + sh.Cmd("echo", base64.StdEncoding.EncodeToString([]byte(c.Task.Probe()))) + ` | base64 -d)"`
+}
+
+func TestTaskWithoutEffectsKeepsAllThatIsNotPicked(t *testing.T) {
 	l := newLab(t)
 	content := func(name string) tasks.Task {
 		return file.Content{Path: filepath.Join(l.root, name), Body: "x", Mode: 0o644}
 	}
-	preflight := expect.That{Condition: condition.Command{Name: "has space", Script: sh.Cmd("df", l.root)}}
-	tree := file.Tree{Path: filepath.Join(l.root, "site"), Entries: []file.Entry{{Name: "pages/index", Body: "x"}}}
-	l.recipe = recipe(func(h *recipes.Host) { h.Do(content("a b"), content("bob"), tree) })
+	do := func(all ...tasks.Task) { l.recipe = recipe(func(h *recipes.Host) { h.Do(all...) }) }
+	do(content("a b"), content("bob"), content("carol"))
 	l.apply()
-	l.recipe = recipe(func(h *recipes.Host) { h.Do(preflight, undeclared{content("a b")}, tree) })
-	l.expect("pruned beside a file", l.pruned(), "bob")
-	l.recipe = recipe(func(h *recipes.Host) { h.Do(content("a b"), undeclared{tree}) })
-	l.expect("pruned from a tree", l.pruned(), "")
+
+	do(undeclared{content("a b")}, content("carol"))
+	l.expect("listed", l.listed(), "bob (my file a b does not declare its Effects, and so may manage it)")
+	do(computing{undeclared{content("a b")}})
+	l.expect("pruned", l.pruned(), "")
+
+	before := l.tree()
+	l.apply(consents, func(s *settings) { s.record.PrunePaths = []string{l.root + "/bob"} })
+	l.expect("picked", missing(before, l.tree()), "bob")
+
+	do(content("a b"), expect.That{Condition: condition.Command{Name: "has space", Script: sh.Cmd("df", l.root)}})
+	l.expect("pruned beside a built-in task", l.pruned(), "carol")
 }
