@@ -73,6 +73,10 @@ func TestStandbyThatCannotBeAskedGetsOneWarning(t *testing.T) {
 	if err != nil || len(result.Warnings) != 1 || !strings.HasPrefix(result.Warnings[0], "b: it is not known") {
 		t.Errorf("warnings: %q, error: %v", result.Warnings, err)
 	}
+	result, err = l.client(runner.Options{Dialers: via(holes{"b": true})}).Check(t.Context(), schema, schema)
+	if got := result.Hosts["b"].Unchecked; err != nil || got != 1 {
+		t.Errorf("the check has %d unchecked tasks for b; error: %v", got, err)
+	}
 }
 
 func TestStandbyIsAskedWithoutItsLock(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
+	"github.com/hrun-dev/hrun/runner/report"
 )
 
 // A stage that runs once may run on another host each time, but its markers stay on the host that has written them.
@@ -31,7 +32,7 @@ func markerItems(parts []*Part) (all []*item) {
 func CanBeUnfinished(parts []*Part) bool { return len(markerItems(parts)) > 0 }
 
 // IsUnfinished reports whether an earlier run has left work pending that only these parts of the host will do. A host
-// that cannot be asked counts as finished, with a warning.
+// that cannot be asked counts as finished, with a warning, and as unchecked in a check.
 func (h *Host) IsUnfinished(ctx context.Context, parts []*Part) bool {
 	own := markerItems(parts)
 	if len(own) == 0 || h.Failed() || h.Outcome.Absent() || h.conn.failedEarly() {
@@ -55,11 +56,18 @@ func (h *Host) earlierMarkers(ctx context.Context) leftover {
 	if h.handlers.asStandby == nil {
 		output, err := h.listWithoutLock(ctx)
 		if err != nil && ctx.Err() == nil {
-			h.events.WarnOf(h.Name, warning.LeftoverHandler.Labelf("%s: it is not known whether a stage that runs once has work pending here: %v", h.Name, fault.WithoutHost(err)))
+			h.reportUnasked(err)
 		}
 		h.handlers.asStandby = new(parseLeftover(output))
 	}
 	return *h.handlers.asStandby
+}
+
+func (h *Host) reportUnasked(err error) {
+	h.events.WarnOf(h.Name, warning.LeftoverHandler.Labelf("%s: it is not known whether a stage that runs once has work pending here: %v", h.Name, fault.WithoutHost(err)))
+	if h.fleet.cfg.Check {
+		reportUnchecked(h, report.Event{Type: report.TypeHandler, Task: "pending work"}, "hrun could not ask this standby")
+	}
 }
 
 func (h *Host) listWithoutLock(ctx context.Context) (output string, err error) {
