@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -88,6 +89,21 @@ func (h *Host) declarationOf(hd *Handler) declaration {
 	return declaration{}
 }
 
+// warnOfInheritedPaid finds an action whose Paid knows only a part of its work. Without that method a handler
+// would restart a service that has just started, so it still applies. A reboot cannot end without it.
+func (h *Host) warnOfInheritedPaid(hd *Handler) {
+	t := reflect.TypeOf(hd.Action)
+	_, reboots := hd.Action.(tasks.Rebooter)
+	if h.play == nil || reboots || !outgrows[tasks.Action](t, "Paid", "Do") || hd.Action.Paid() == "" {
+		return
+	}
+	outer, _ := ownerOf(t, "Do")
+	if !program.IsOwn(outer.PkgPath() + ".") {
+		h.play.Warn("%s", warning.InheritedPaid.Labelf("handler %s: %s has its own Do but no Paid, so hrun skips all its work when the embedded action is unnecessary; "+
+			"write a Paid that returns \"\" to always run it, or that calls the embedded one", hd.Name, outer))
+	}
+}
+
 // longest is the maximum length in bytes of a handler's file name, which must
 // fit into a directory entry.
 const longest = 200
@@ -102,6 +118,7 @@ func (h *Host) checkHandlers() {
 			h.addErrorAt(h.callerOf(hd), fmt.Errorf("handler %q: it has no action", hd.Name))
 			continue
 		}
+		h.warnOfInheritedPaid(hd)
 		if v, ok := hd.Action.(validator); ok {
 			if err := v.Validate(); err != nil {
 				h.addErrorAt(h.callerOf(hd), fmt.Errorf("handler %q: %w", hd.Name, err))

@@ -83,15 +83,7 @@ func mergeTasks(a, b tasks.Task) (tasks.Task, bool) {
 // outgrowsMerge reports whether a type has the Merge method of a task that it embeds, but its own work,
 // effects or secrets. That method cannot know of them, so its result would lack them.
 func outgrowsMerge(t reflect.Type) bool {
-	inner, at := ownerOf(t, "Merge")
-	task := reflect.TypeFor[tasks.Task]()
-	if len(at) == 0 || !inner.Implements(task) && !reflect.PointerTo(inner).Implements(task) { // a helper is there for its Merge
-		return false
-	}
-	return slices.ContainsFunc([]string{"Probe", "Plan", "Effects", "Secrets"}, func(method string) bool {
-		owner, path := ownerOf(t, method)
-		return owner != nil && !slices.Equal(path[:min(len(path), len(at))], at)
-	})
+	return outgrows[tasks.Task](t, "Merge", "Probe", "Plan", "Effects", "Secrets")
 }
 
 // unified returns one task for two of the same name, if they are equal or merge without

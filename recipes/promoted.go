@@ -6,6 +6,20 @@ import (
 	"slices"
 )
 
+// outgrows reports whether a type inherits a method from a whole T that it embeds, such as a task, but has
+// one of the other methods from elsewhere. An embedded type that is no T is only there for its method.
+func outgrows[T any](t reflect.Type, inherited string, others ...string) bool {
+	inner, at := ownerOf(t, inherited)
+	whole := reflect.TypeFor[T]()
+	if len(at) == 0 || !inner.Implements(whole) && !reflect.PointerTo(inner).Implements(whole) {
+		return false
+	}
+	return slices.ContainsFunc(others, func(method string) bool {
+		owner, path := ownerOf(t, method)
+		return owner != nil && !slices.Equal(path[:min(len(path), len(at))], at)
+	})
+}
+
 // ownerOf returns the type that declares a method of t, and the indexes of the embedded fields that lead to
 // it. The type is nil if there is no such method.
 func ownerOf(t reflect.Type, method string) (owner reflect.Type, path []int) {

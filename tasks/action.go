@@ -22,7 +22,7 @@ type Action interface {
 	// action is always needed.
 	//
 	// A type that embeds an action inherits this method. If its Do does more, it needs
-	// its own Paid; otherwise hrun skips all of Do when the embedded action is unnecessary.
+	// its own Paid; otherwise hrun warns, and skips all of Do when the embedded action is unnecessary.
 	Paid() sh.Script
 }
 

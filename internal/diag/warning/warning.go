@@ -56,6 +56,7 @@ const (
 	IgnoredInventory     Name = "ignored-inventory"
 	IgnoredPlugin        Name = "ignored-plugin"
 	IgnoredSetting       Name = "ignored-setting"
+	InheritedPaid        Name = "inherited-paid"
 	InventoryProgram     Name = "inventory-program"
 	IrreversibleChange   Name = "irreversible-change"
 	Leftover             Name = "leftover"
@@ -88,6 +89,7 @@ const (
 	RulesAtBoot          Name = "rules-at-boot"
 	RuntimeChange        Name = "runtime-change"
 	SecretPlaceholder    Name = "secret-placeholder"
+	SecretShown          Name = "secret-shown"
 	ServiceInterruption  Name = "service-interruption"
 	SharedRouterID       Name = "shared-router-id"
 	SplitBrain           Name = "split-brain"
@@ -122,10 +124,10 @@ func Names() []Name {
 		AfterVariable, AnsibleDifference, AnsibleVersion, BastionKey, BeyondPlan, BrokenInclude, CAExpiry, ClusterOverride, CorosyncChange, DatabaseEncoding, DecimalMode,
 		DefaultMode, DefaultStatsPassword, DerivedDefault, DroppedScript, DuplicateKey, ExperimentalProvider, FactCache, FailedNotifier, FenceRace, FencingOff, FilePermissions,
 		FirewalldClients, FirewalldConflict, ForeignLink, FormerLogin, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, HAProxySharedPort, HostRecord,
-		IdleNotifier, IgnoredGoRole, IgnoredInventory, IgnoredPlugin, IgnoredSetting, InventoryProgram, IrreversibleChange,
+		IdleNotifier, IgnoredGoRole, IgnoredInventory, IgnoredPlugin, IgnoredSetting, InheritedPaid, InventoryProgram, IrreversibleChange,
 		Leftover, LeftoverHandler, LeftoverKept, LinkDown, LocalFile, LockHeld, MaintenanceMode, MissingHandler, MissingValue, MixedVersions, MoveRolledBack, NameResolution, NoCrashTest,
 		NoMatch, NoStandby, OtherSystem, OutsideLimit, OverwrittenField, OverwrittenFile, PackageLists, PackagesInstalling, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
-		RepositoryEnabled, RulesAtBoot, RuntimeChange, SecretPlaceholder, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,
+		RepositoryEnabled, RulesAtBoot, RuntimeChange, SecretPlaceholder, SecretShown, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,
 		SysctlAtBoot, UnboundParameters, UncheckedDaemon, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnprotectedLogin, UnprotectedReboot, UnreachableAccount, UnreachedTask,
 		UnreviewedChange, UnselectedResult, UntestedAnsible, UnusedAcceptance, UnusedCASetting, UnusedVariable, UnwritableState, VarsPlugin, VaryingTask, WorkerLost,
 	}

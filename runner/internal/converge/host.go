@@ -64,6 +64,7 @@ type Host struct {
 	Outcome     Outcome
 	lastFailed  *item
 	description description
+	shown       []shownOutput
 
 	// Written by the hosts that delegate to it, under the locks within, and by [Fleet.job]:
 	delegations delegations

@@ -135,6 +135,7 @@ func (p plan) report(r report.Result) {
 		it.noteNotified()
 	}
 	e.Command = p.command(e)
+	it.noteShownOutput(e)
 	e.Unchecked = e.Result == report.OK && e.Found == pkglists.Unknown
 	if e.Unchecked {
 		it.owner.Outcome.counts.Unchecked++

@@ -113,6 +113,7 @@ func (r *run) finish(ctx context.Context, stages []*recipes.Stage, err error) (r
 	}
 	r.fleet.RecordSequels(ctx)
 	r.fleet.WarnOfIrreversible()
+	r.fleet.WarnOfShownSecrets()
 	r.scheduler.Finish(ctx)
 	err = errors.Join(r.failures(ctx, stages), r.events.Mask.Error(cmp.Or(err, r.scheduler.Err())))
 	summary := report.Summary{
