@@ -17,6 +17,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
+// It must not run in parallel, since the reads of other tests would count.
 func TestOldFileBesideARandomValueFails(t *testing.T) {
 	salted := func(a *artifact, text string) tasks.Task {
 		return file.Content{Path: a.dir + "/out/app", Body: text + " " + rand.Text()}
@@ -55,7 +56,6 @@ func TestOldFileBesideARandomValueFails(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
 			a := newArtifact(t, stages)
 			a.write("dist/app", "echo old >out/app\n")
 			a.expectStale(a.client.Apply(t.Context(), a))
