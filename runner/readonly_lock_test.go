@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // locked reports whether a run has ever taken the lock of the host.
@@ -91,6 +92,46 @@ func TestWorkGoesByWhatIsSeenUnderTheLock(t *testing.T) {
 	})
 	if err := <-ended; err != nil || l.read("a", "y") != "1\n" {
 		t.Errorf("%v, y %q", err, l.read("a", "y"))
+	}
+}
+
+func TestWorkGoesByTheFactsUnderTheLock(t *testing.T) {
+	t.Parallel()
+	for name, asksInRole := range map[string]bool{"in a role": true, "before any stage": false} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a")
+			l.write("a", "members", "root")
+			probe := sh.Cmd("cat", l.path("a", "members"))
+			addBob := func(p *recipes.Play) error {
+				if !asksInRole {
+					_, known := p.Fact(l.host[0], "members", probe)
+					if !known {
+						return nil
+					}
+				}
+				p.Stage("add", l.host, asRole(func(h *recipes.Host) {
+					members, known := h.Fact("members", probe)
+					if known {
+						h.Do(l.word("a", "members", members+"+bob"), l.appending("a", "added", "true"))
+					}
+				}))
+				return nil
+			}
+			waits, ended := make(chan struct{}), make(chan error)
+			l.while("a", func() {
+				go func() {
+					opts := runner.Options{LockWait: 10 * time.Minute, Reporter: report.Func(once(says("held by "), func() { close(waits) }))}
+					_, err := l.apply(t.Context(), opts, addBob)
+					ended <- err
+				}()
+				<-waits
+				l.write("a", "members", "root+alice")
+			})
+			err := <-ended
+			if got := l.read("a", "members") + l.read("a", "log"); err != nil || got != "root+alice+bob\nadded\n" {
+				t.Errorf("got %q: %v", got, err)
+			}
+		})
 	}
 }
 

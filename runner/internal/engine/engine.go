@@ -86,6 +86,7 @@ func (r *run) apply(ctx context.Context, build func(recipes.Facts) (*recipes.Pla
 // buildAndRun returns the stages that it has run, and what has ended the run early.
 func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recipes.Play, error)) ([]*recipes.Stage, error) {
 	b := newBuilder(r, build)
+	r.scheduler.Locked = b.afterLocks
 	r.scheduler.Starting = b.beforeStage
 	r.scheduler.Proceed = b.afterStage
 	err := r.follow(nil, nil)

@@ -56,13 +56,14 @@ func (d lockNeeds) add(part *converge.Part, standby bool) {
 
 // lock takes the locks that the stages need before they change anything. Each host
 // tries its lock with its first probes, which costs nothing if all are free. Hosts
-// that are unreachable, or are yet to be created, are locked later.
-func (s *Scheduler) lock(ctx context.Context, stages []*stage) {
+// that are unreachable, or are yet to be created, are locked later. It reports whether
+// another run has had one of the locks.
+func (s *Scheduler) lock(ctx context.Context, stages []*stage) (waited bool) {
 	d := lockNeedsOf(stages)
 	s.Fleet.Barrier()
 	s.Fleet.Locally(converge.Forks, s.Fleet.Hosts(), func(h *converge.Host) { h.Lock.Require(d.required[h]) })
 	if s.Fleet.Check() {
-		return
+		return false
 	}
 	hosts := filter(s.Fleet.Hosts(), func(h *converge.Host) bool { return d.first[h] != nil && !h.Failed() })
 	try := func(hosts []*converge.Host) (conflict bool) {
@@ -79,6 +80,7 @@ func (s *Scheduler) lock(ctx context.Context, stages []*stage) {
 		s.lockInOrder(ctx, hosts, d)
 	}
 	s.rejectAliases(ctx, hosts, d)
+	return conflict
 }
 
 func (s *Scheduler) anyDiffers(hosts []*converge.Host) bool {

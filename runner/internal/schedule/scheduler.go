@@ -20,6 +20,10 @@ type Scheduler struct {
 	MaxFail  recipes.Size
 	LockWait time.Duration
 
+	// Locked, if not nil, is called once Run has the locks for its stages, unless the run has stopped. Waited says
+	// that another run has had one. If it returns false, Run withdraws all stages, whose hosts keep their locks.
+	Locked func(ctx context.Context, waited bool) bool
+
 	// Starting, if not nil, is called before each stage unless the run has stopped.
 	Starting func(*recipes.Stage)
 
@@ -47,7 +51,12 @@ func (s *Scheduler) Run(ctx context.Context, now, later []*recipes.Stage) {
 	for i, spec := range now {
 		stages[i] = newStage(s, spec)
 	}
-	s.lock(ctx, stages)
+	waited := s.lock(ctx, stages)
+	proceed := s.Locked == nil || s.stopped || ctx.Err() != nil || s.Locked(ctx, waited)
+	if !proceed {
+		withdraw(stages)
+		return
+	}
 	for _, st := range stages {
 		st.countEarlierFailures()
 	}
@@ -72,7 +81,7 @@ func (s *Scheduler) Run(ctx context.Context, now, later []*recipes.Stage) {
 		if len(stages[i+1:])+len(later) > 0 { // otherwise the run is about to disconnect
 			s.unlock(required)
 		}
-		proceed := s.Proceed == nil || s.stopped || ctx.Err() != nil || s.Proceed(ctx, st.spec)
+		proceed = s.Proceed == nil || s.stopped || ctx.Err() != nil || s.Proceed(ctx, st.spec)
 		if !proceed {
 			withdraw(stages[i+1:])
 			return
@@ -102,7 +111,8 @@ func (s *Scheduler) runStage(ctx context.Context, st *stage) {
 	s.transaction.leave(ctx, s.stopped)
 }
 
-// Stop holds back all stages that have not started, as if too many hosts had failed. It is for [Scheduler.Proceed].
+// Stop holds back all stages that have not started, as if too many hosts had failed. It is for
+// [Scheduler.Locked] and [Scheduler.Proceed].
 func (s *Scheduler) Stop() { s.stopped = true }
 
 // Err returns why the run has stopped, unless a host's failure is the cause.
