@@ -9,6 +9,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -29,6 +30,7 @@ import (
 	"github.com/hrun-dev/hrun/runner/transport/faketransport"
 	"github.com/hrun-dev/hrun/runner/transport/local"
 	"github.com/hrun-dev/hrun/runner/transport/pool"
+	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -231,6 +233,39 @@ func TestClientConsent(t *testing.T) {
 	}
 	if !slices.Equal(asked, []string{"writes 2", "writes 3"}) {
 		t.Errorf("asked about %q", asked)
+	}
+}
+
+func TestConsentIsAskedForWorkThatTheCheckHasMissed(t *testing.T) {
+	t.Parallel()
+	no := errors.New("no")
+	for name, c := range map[string]struct {
+		script     string
+		answer     error
+		asks, kept int
+	}{
+		"refused":   {script: `touch "$0.old"`, answer: no, asks: 1, kept: 2},
+		"confirmed": {script: `touch "$0.old"`, asks: 1},
+		"no work":   {script: "true", answer: no},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a", "b")
+			l.write("a", "retire", c.script)
+			l.write("b", "retire", c.script)
+			var asks atomic.Int32
+			confirm := func(context.Context, []string) error { asks.Add(1); return c.answer }
+			_, err := l.client(runner.Options{Confirm: confirm}).Apply(t.Context(), recipe(func(p *recipes.Play) error {
+				p.Stage("retire", l.host, asRole(func(h *recipes.Host) {
+					h.Do(command.Run{Name: "retire", Script: sh.Cmd("sh", l.path(h.Name, "retire"))})
+				}))
+				p.Stage("wipe", l.host, asRole(func(h *recipes.Host) { h.Do(file.Absent{Path: l.path(h.Name, "retire.old")}) })).Confirm = "deletes it"
+				return nil
+			}))
+			kept, _ := filepath.Glob(l.path("*", "retire.old"))
+			if int(asks.Load()) != c.asks || len(kept) != c.kept || errors.Is(err, no) != (c.kept > 0) || c.kept == 0 && err != nil {
+				t.Errorf("asked %d times, kept %q: %v", asks.Load(), kept, err)
+			}
+		})
 	}
 }
 

@@ -3,8 +3,10 @@ package runner
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"github.com/hrun-dev/hrun/internal/ansible/observe"
@@ -33,11 +35,19 @@ var errNeedsConsent = errors.New("the play needs consent")
 func (j *Job) losses(hasWork func(*recipes.Stage) bool) []string {
 	var all []string
 	for _, s := range j.play.Stages {
-		if s.Confirm != "" && !s.ReadOnly() && !j.request.options.AllowDestroy && hasWork(s) {
-			all = append(all, Mask(s.Confirm, j.Secrets()...))
+		if loss := j.lossOf(s); loss != "" && hasWork(s) {
+			all = append(all, loss)
 		}
 	}
 	return all
+}
+
+// lossOf is empty for a stage that needs no consent.
+func (j *Job) lossOf(s *recipes.Stage) string {
+	if s.Confirm == "" || s.ReadOnly() || j.request.options.AllowDestroy {
+		return ""
+	}
+	return Mask(s.Confirm, j.Secrets()...)
 }
 
 func (j *Job) hasHosts(s *recipes.Stage) bool {
@@ -74,17 +84,17 @@ func (j *Job) applyHarmless(ctx context.Context, out report.Reporter) (Result, e
 
 // askLate returns a build that gets consent to the losses that only show during the run,
 // because their stages depend on a result or on a new host.
-func (j *Job) askLate(build jobBuild, reviewed []string) jobBuild {
+func (j *Job) askLate(build jobBuild, covered []string) jobBuild {
 	return func(ctx context.Context, known recipes.Facts) (*recipes.Play, error) {
 		play, err := build(ctx, known)
 		if err != nil {
 			return nil, err
 		}
-		losses := slices.DeleteFunc(j.losses(j.hasHosts), func(loss string) bool { return slices.Contains(reviewed, loss) })
+		losses := slices.DeleteFunc(j.losses(j.hasHosts), func(loss string) bool { return slices.Contains(covered, loss) })
 		if len(losses) == 0 {
 			return play, nil
 		}
-		reviewed = append(reviewed, losses...)
+		covered = append(covered, losses...)
 		return play, j.confirm(ctx, losses)
 	}
 }
@@ -135,11 +145,17 @@ func (j *Job) precheckAs(ctx context.Context, pass jobPass, out report.Reporter)
 	return checked{tasks: found.Tasks(), result: result, summary: summary.Load(), err: err}
 }
 
+// reviewed is what the check before a run has found of the stages that need consent.
+type reviewed struct {
+	losses []string          // of all of them
+	idle   map[string]string // by stage, those that nobody was asked about, since the check has found no work
+}
+
 // review makes a check, and gets consent to what would be destroyed.
-func (j *Job) review(ctx context.Context, out report.Reporter, check func() checked) (Result, error) {
+func (j *Job) review(ctx context.Context, out report.Reporter, check func() checked) (reviewed, Result, error) {
 	if j.request.options.Confirm == nil { // refuse before any host is contacted
 		if err := j.confirm(ctx, j.losses(j.hasHosts)); err != nil {
-			return Result{}, err
+			return reviewed{}, Result{}, err
 		}
 	}
 	found := check()
@@ -148,14 +164,83 @@ func (j *Job) review(ctx context.Context, out report.Reporter, check func() chec
 			e.Summary.Failed = true
 			err = newRunError(err, j.request.engine(ctx, true, nil, out).Resend(ctx, *e))
 		}
-		return found.result, err
+		return reviewed{}, found.result, err
 	}
-	return found.result, j.confirm(ctx, j.losses(func(s *recipes.Stage) bool {
+	asked := j.losses(func(s *recipes.Stage) bool {
 		return slices.ContainsFunc(found.tasks, func(t plan.Task) bool {
-			return t.Result != report.OK && (t.Stage == s.Name || strings.Contains(t.Stage, sh.Masked)) || // a masked name may be any
-				j.mayAddWork(t, s)
+			return t.Result != report.OK && mayBeStage(t.Stage, s.Name) || j.mayAddWork(t, s)
 		})
-	}))
+	})
+	r := reviewed{losses: j.losses(j.hasHosts), idle: map[string]string{}}
+	for _, s := range j.play.Stages {
+		if loss := j.lossOf(s); loss != "" && j.hasHosts(s) && !slices.Contains(asked, loss) {
+			r.idle[s.Name] = loss
+		}
+	}
+	return r, found.result, j.confirm(ctx, asked)
+}
+
+// mayBeStage compares the stage of an event with a name. A masked one may be any.
+func mayBeStage(inEvent, name string) bool {
+	return inEvent == name || strings.Contains(inEvent, sh.Masked)
+}
+
+// withConsent makes a pass ask about the losses that the review has not. An idle stage may get work from an
+// earlier script or from another run, so the question comes before its first change.
+func (j *Job) withConsent(ctx context.Context, r reviewed, pass jobPass) jobPass {
+	pass.build = j.askLate(pass.build, r.losses)
+	if len(r.idle) == 0 {
+		return pass
+	}
+	questions := idleLosses{byStage: r.idle, answers: map[string]error{}, ask: j.request.options.Confirm}
+	planned := pass.planned
+	pass.planned = func(change report.Event, next bool) error {
+		if planned != nil {
+			err := planned(change, next)
+			if err != nil {
+				return err
+			}
+		}
+		return questions.approve(ctx, change, next)
+	}
+	return pass
+}
+
+// idleLosses asks about [reviewed.idle], one question at a time. An answer holds for all hosts.
+type idleLosses struct {
+	byStage map[string]string
+	ask     func(context.Context, []string) error // may be nil
+
+	mu      sync.Mutex
+	answers map[string]error // by loss
+}
+
+// approve only asks about a host's next change, since a later one may turn out to be unnecessary.
+func (l *idleLosses) approve(ctx context.Context, change report.Event, next bool) error {
+	if change.Harmless {
+		return nil
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, stage := range slices.Sorted(maps.Keys(l.byStage)) {
+		if !mayBeStage(change.Stage, stage) {
+			continue
+		}
+		loss := l.byStage[stage]
+		answer, asked := l.answers[loss]
+		switch {
+		case asked:
+		case l.ask == nil || !next:
+			answer = &ConsentError{Losses: []string{loss}}
+		default:
+			answer = l.ask(ctx, []string{loss})
+			l.answers[loss] = answer
+		}
+		if answer != nil {
+			return answer
+		}
+	}
+	return nil
 }
 
 // mayAddWork reports whether t is a fact or a result that the check could not get, and that

@@ -14,11 +14,10 @@ import (
 
 // A context from package durable makes a job the client or a worker of a distributed run.
 
-// distribute hands a run to workers, and follows it. Consented has the losses that the user
-// has agreed to; a worker refuses any other.
-func (j *Job) distribute(ctx context.Context, pass jobPass, consented []string, out report.Reporter) (Result, error) {
+// distribute hands a run to workers, and follows it. A worker refuses any loss that the user has not agreed to.
+func (j *Job) distribute(ctx context.Context, pass jobPass, review reviewed, out report.Reporter) (Result, error) {
 	defer j.cleanups.Run()
-	req, err := j.describe(ctx, pass.check, consented)
+	req, err := j.describe(ctx, pass.check, review)
 	req.Preview = pass.beforeConsent
 	var run durable.Run
 	if err == nil {
@@ -32,7 +31,7 @@ func (j *Job) distribute(ctx context.Context, pass jobPass, consented []string, 
 }
 
 // describe returns the request for the job's play, or why that cannot be distributed.
-func (j *Job) describe(ctx context.Context, check bool, consented []string) (req durable.Request, err error) {
+func (j *Job) describe(ctx context.Context, check bool, review reviewed) (req durable.Request, err error) {
 	if j.request.options.UndoOnLockout > 0 {
 		return req, errDistributedLockout
 	}
@@ -51,7 +50,7 @@ func (j *Job) describe(ctx context.Context, check bool, consented []string) (req
 	if err != nil {
 		return req, err
 	}
-	asked := journal.Request{Check: check, Digest: digest, Secrets: j.request.usedSecrets(), Consented: consented}
+	asked := journal.Request{Check: check, Digest: digest, Secrets: j.request.usedSecrets(), Consented: review.losses, Idle: review.idle}
 	if record := j.request.hostRecord(ctx); record != nil {
 		asked.HostRecord = &record.Run
 		asked.Checkout = record.Checkout
@@ -63,16 +62,18 @@ func (j *Job) describe(ctx context.Context, check bool, consented []string) (req
 // applyDistributed is [Job.Apply] for a client. It can only ask about the losses that show
 // before any fact is known.
 func (j *Job) applyDistributed(ctx context.Context, out report.Reporter) (Result, error) {
-	losses := j.losses(j.hasHosts)
-	if losses != nil {
-		preview := jobPass{check: true, beforeConsent: true, build: j.build}
-		if result, err := j.review(ctx, out, func() checked { return j.precheckAs(ctx, preview, out) }); errors.Is(err, durable.ErrDetached) {
-			return result, j.request.abort(errors.New("detached before the question about destructive changes, so nothing is applied"))
-		} else if err != nil {
-			return result, err
-		}
+	if j.losses(j.hasHosts) == nil {
+		return j.distribute(ctx, jobPass{}, reviewed{}, out)
 	}
-	return j.distribute(ctx, jobPass{}, losses, out)
+	preview := jobPass{check: true, beforeConsent: true, build: j.build}
+	review, result, err := j.review(ctx, out, func() checked { return j.precheckAs(ctx, preview, out) })
+	if errors.Is(err, durable.ErrDetached) {
+		return result, j.request.abort(errors.New("detached before the question about destructive changes, so nothing is applied"))
+	}
+	if err != nil {
+		return result, err
+	}
+	return j.distribute(ctx, jobPass{}, review, out)
 }
 
 // Another worker could not take over the logins that keep a host from undoing the run.
@@ -123,16 +124,17 @@ func (j *Job) serve(ctx context.Context, w *durable.Worker) error {
 	if err := j.request.prepareLogins(ctx, inv, own); err != nil {
 		return err
 	}
-	build := jobBuild(j.build)
+	pass := jobPass{build: j.build}
 	if !asked.Check {
-		build = j.askLate(build, asked.Consented)
+		pass = j.withConsent(ctx, reviewed{losses: asked.Consented, idle: asked.Idle}, pass)
 	}
 	e := j.request.engine(ctx, asked.Check, j.request.options.Approve, nil)
+	e.Planned = pass.planned
 	if e.HostRecord != nil && asked.HostRecord != nil {
 		e.HostRecord.Run = *asked.HostRecord
 		e.HostRecord.Checkout = asked.Checkout
 	}
 	e.Leftovers = j.leftovers(ctx, e.HostRecord)
 	e.DriftOnly = asked.Check && j.losses(j.hasHosts) == nil // otherwise the client may ask for consent
-	return newRunError(e.Serve(ctx, w, asked.Digest, inv, build))
+	return newRunError(e.Serve(ctx, w, asked.Digest, inv, pass.build))
 }

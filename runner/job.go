@@ -220,10 +220,11 @@ func (j *Job) Apply(ctx context.Context, also ...report.Reporter) (Result, error
 	if result, err := j.applyHarmless(ctx, out); !errors.Is(err, errNeedsConsent) {
 		return result, err
 	}
-	if result, err := j.review(ctx, out, func() checked { return j.precheck(ctx, out) }); err != nil {
+	review, result, err := j.review(ctx, out, func() checked { return j.precheck(ctx, out) })
+	if err != nil {
 		return result, err
 	}
-	return j.run(ctx, jobPass{build: j.askLate(j.build, j.losses(j.hasHosts))}, out)
+	return j.run(ctx, j.withConsent(ctx, review, jobPass{build: j.build}), out)
 }
 
 // ApplyPlan makes the changes of a plan, of which it uses the tasks, Pins, Snapshot, Places,
@@ -254,7 +255,7 @@ func (j *Job) ApplyPlan(ctx context.Context, made plan.Plan, also ...report.Repo
 	j.expect(ctx, made)
 	defer j.book.Apply(planinput.Applied{})
 	var found checked
-	result, err := j.review(ctx, out, func() checked {
+	review, result, err := j.review(ctx, out, func() checked {
 		ctx, found = j.verify(ctx, made, out)
 		made.Tasks = found.tasks // the same, and with what older plans lack
 		return found
@@ -262,7 +263,7 @@ func (j *Job) ApplyPlan(ctx context.Context, made plan.Plan, also ...report.Repo
 	if err != nil {
 		return result, err
 	}
-	return j.runPlan(ctx, made, found, out)
+	return j.runPlan(ctx, made, found, review, out)
 }
 
 func (j *Job) readyToApply(ctx context.Context, selection prune.Selection) error {
@@ -291,7 +292,7 @@ type jobPass struct {
 	check   bool
 	drift   bool // the check only looks for that
 	build   jobBuild
-	planned func(change report.Event, next bool) error // refuses changes that a plan lacks; may be nil
+	planned func(change report.Event, next bool) error // refuses changes that lack a plan or consent; may be nil
 
 	beforeConsent bool // workers check before a question about destructive changes
 }
@@ -299,7 +300,7 @@ type jobPass struct {
 // run hands the job to the engine.
 func (j *Job) run(ctx context.Context, pass jobPass, out report.Reporter) (Result, error) {
 	if durable.ClientOf(ctx) != nil { // for a check; see [Job.applyDistributed]
-		return j.distribute(ctx, pass, nil, out)
+		return j.distribute(ctx, pass, reviewed{}, out)
 	}
 	defer j.cleanups.Run()
 	var warnings inbox[string]

@@ -58,7 +58,7 @@ func (j *Job) setPruning(ctx context.Context, selection prune.Selection) error {
 
 // applyAndPrune is [Job.Apply] with --prune. It checks first, and gets consent to the removals.
 func (j *Job) applyAndPrune(ctx context.Context, out report.Reporter) (Result, error) {
-	result, err := j.review(ctx, out, func() checked { return j.precheck(ctx, out) })
+	review, result, err := j.review(ctx, out, func() checked { return j.precheck(ctx, out) })
 	if err != nil {
 		return result, err
 	}
@@ -69,5 +69,5 @@ func (j *Job) applyAndPrune(ctx context.Context, out report.Reporter) (Result, e
 	if err != nil {
 		return result, err
 	}
-	return j.run(ctx, jobPass{build: j.askLate(j.build, j.losses(j.hasHosts))}, out)
+	return j.run(ctx, j.withConsent(ctx, review, jobPass{build: j.build}), out)
 }

@@ -104,7 +104,7 @@ func sourcesOf(s *recipes.Stage) (all []string) {
 // runPlan applies a plan that the hosts have just been compared with. Before the summary, it lists
 // what went beyond the plan or its review and, if the run has succeeded, the planned tasks that got no
 // result. Found is the outcome of that comparison.
-func (j *Job) runPlan(ctx context.Context, made plan.Plan, found checked, out report.Reporter) (Result, error) {
+func (j *Job) runPlan(ctx context.Context, made plan.Plan, found checked, review reviewed, out report.Reporter) (Result, error) {
 	tracker := unreached.New(made.Tasks)
 	gate := deviation.NewGate(ctx, made, deviation.Options{
 		Reviewed: deviation.Reviewed(made.Tasks, found.saved),
@@ -115,7 +115,7 @@ func (j *Job) runPlan(ctx context.Context, made plan.Plan, found checked, out re
 	var warnings inbox[string]
 	var unreached atomic.Pointer[plan.UnreachedError]
 	build := j.notingRollbacks(ctx, j.notingWaitingStages(j.frozen(), gate), made, gate)
-	pass := jobPass{build: j.askLate(build, j.losses(j.hasHosts)), planned: j.enforce(found.guard, gate)}
+	pass := j.withConsent(ctx, review, jobPass{build: build, planned: j.enforce(found.guard, gate)})
 	var newFiles inbox[string]
 	if found.guard != nil {
 		found.guard.Warn = newFiles.add

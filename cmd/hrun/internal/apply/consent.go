@@ -28,7 +28,12 @@ func confirm(in *invocation.Invocation, out *output.Display) func(context.Contex
 		if err := out.Close(); err != nil {
 			return err
 		}
-		if yes, err := in.Confirm(ctx, "This run "+strings.Join(losses, ".\nThis run ")+".\nContinue? [y/N] "); err != nil || yes {
+		var yes bool
+		var err error
+		out.Pause(func() { // hosts may be at work
+			yes, err = in.Confirm(ctx, "This run "+strings.Join(losses, ".\nThis run ")+".\nContinue? [y/N] ")
+		})
+		if err != nil || yes {
 			return err
 		}
 		if in.MayHaveChanged() {

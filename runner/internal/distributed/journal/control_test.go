@@ -14,6 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program/durable"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -200,6 +201,29 @@ func TestTheClientAsksForConsent(t *testing.T) {
 		if done := len(l.files()) == len(l.hosts); done != (answer == nil) || done != (got.Status == 0) || !slices.Equal(asked, []string{"removes the data"}) {
 			t.Errorf("asked %q, answered %v: %+v, with %v", asked, answer, got, l.files())
 		}
+	}
+}
+
+func TestWorkersRefuseALossThatTheCheckHasMissed(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	script := t.TempDir() + "/make"
+	err := os.WriteFile(script, []byte(`touch "`+l.path("$1", "data")+`"`), 0o600)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := stages(func(p *recipes.Play) {
+		p.Stage("make", l.hosts, role(func(h *recipes.Host) {
+			h.Do(command.Run{Name: "make", Script: sh.Cmd("sh", script, h.Name)})
+		}))
+		p.Stage("wipe", l.hosts, role(func(h *recipes.Host) { h.Do(file.Absent{Path: l.path(h.Name, "data")}) })).Confirm = "removes the data"
+	})
+	e := l.engine(s)
+	asked := false
+	s.options.Confirm = func(context.Context, []string) error { asked = true; return nil }
+	got := l.run(e.Client(t.Context()), s)
+	if asked || got.Status == 0 || len(l.files()) != len(l.hosts) {
+		t.Errorf("asked: %t; %+v, with %v", asked, got, l.files())
 	}
 }
 
