@@ -76,11 +76,15 @@ func (b body) probe() sh.Script {
 		text = `if [ "$size" -le ` + readLimit + ` ]; then ` + readText + ` && { [ ${#text} != "$size" ] || printf %s "$text"; }
 elif [ "$size" -le ` + sh.Script(strconv.Itoa(shown)) + ` ] && [ "$(tr -d '\000' <"$p" | wc -c)" -eq "$size" ]; then cat "$p"; fi`
 	}
-	return b.umask() + look(b.path, b.owner, `h=$(`+hash(b.source, `"$p"`)+`) &&
+	probe := b.umask() + look(b.path, b.owner, `h=$(`+hash(b.source, `"$p"`)+`) &&
 case $h in
 `+sh.Script(b.source.digest())+`*) echo "${h%% *}" ;;
 *) echo "${h%% *} $size" && `+text+` ;;
 esac`, "")
+	if b.mayOpenLink() {
+		return sh.Lines(probe, printLinkedMode)
+	}
+	return probe
 }
 
 func (b body) plan(got string) (c tasks.Change, err error) {
@@ -127,6 +131,7 @@ func (b body) replace(was state) (c tasks.Change, err error) {
 		first := write.step(tasks.Create, was.String(), b.show())
 		if write.link {
 			first.Op, first.Summary = tasks.Update, tasks.Summary{Planned: "would replace " + first.Was, Done: "replaced " + first.Was}
+			c.Warning = cmp.Or(c.Warning, b.opensLink(was))
 		}
 		if !write.link {
 			first.Summary = b.created(first.Want)

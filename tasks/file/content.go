@@ -10,10 +10,11 @@ import (
 // Content ensures that a regular file has exactly this body, mode and owner.
 //
 // A symbolic link at Path is replaced with a file, and its target is left
-// alone. Directories, devices and other types are never replaced: Plan returns
-// a [KindError]. The old file's ACL, extended attributes, capabilities and
-// security context are preserved as far as the host's cp(1) supports it. Hard
-// links keep the old content.
+// alone. Without a Mode, or with [KeepMode], the task warns if the new file is
+// open to more users than that target. Directories, devices and other types are
+// never replaced: Plan returns a [KindError]. The old file's ACL, extended
+// attributes, capabilities and security context are preserved as far as the
+// host's cp(1) supports it. Hard links keep the old content.
 type Content struct {
 	Path  string      // absolute
 	Body  string      // empty makes an empty file
@@ -55,7 +56,8 @@ func (f Content) Validate() error { return f.body().check() }
 func (f Content) String() string { return "file " + f.Path }
 
 // Probe prints type, mode, owner, digest and size, and the old text if it
-// differs and is at most 64 KiB.
+// differs and is at most 64 KiB. For a link, it prints the target and, if the
+// task names no mode, that of the target.
 func (f Content) Probe() sh.Script { return f.body().probe() }
 
 // Question implements [tasks.Questioner].

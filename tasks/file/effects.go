@@ -11,7 +11,7 @@ import (
 )
 
 func (b body) effects() tasks.Effects {
-	v := view{path: b.path, owner: b.owner, more: b.printBody}
+	v := view{path: b.path, owner: b.owner, linked: b.mayOpenLink(), more: b.printBody}
 	if b.ifAbsent {
 		v.more = nil
 	}

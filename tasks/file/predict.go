@@ -19,6 +19,7 @@ type view struct {
 	parents bool        // a missing parent is not reported
 	deep    bool        // the output also depends on what is below the path
 	entries []string    // or only on these paths there
+	linked  bool        // the probe ends with [printLinkedMode]
 
 	// more returns what the probe prints after the status of a file or directory. It may be nil.
 	more func(f effect.File, s effect.State) (string, error)
@@ -65,6 +66,8 @@ func (v view) print(got string, s effect.State) (string, error) {
 	switch {
 	case f.Type == effect.Special, v.parents && f.Blocked:
 		return "", effect.ErrUnpredictable
+	case f.Type == effect.Link && v.linked:
+		return "link " + f.Target + "\n" + nobody + printLinked(f, s), nil
 	case f.Type == effect.Link:
 		return "link " + f.Target + "\n" + nobody, nil
 	case f.Type == effect.Absent && (f.Orphan || f.Blocked) && !v.parents:

@@ -147,5 +147,9 @@ func (b body) question() tasks.Question {
 	if b.secret {
 		args = args[:1]
 	}
-	return b.asking(question(b.probe(), "digest", b.path, b.owner, sh.Cmd("path_digest", args...)))
+	then := sh.Cmd("path_digest", args...)
+	if b.mayOpenLink() {
+		then = sh.Lines("[ $kind != link ]", then)
+	}
+	return b.asking(question(b.probe(), "digest", b.path, b.owner, then))
 }

@@ -40,8 +40,8 @@ func (t treePrinter) print(root effect.File, s effect.State) (string, error) {
 		now := stateOf(f)
 		fmt.Fprintf(&statuses, "%x %s %s ./%s\n", kind|f.Mode, now.ids, now.owner, e.Name)
 		switch {
-		case e.kind() == "link" && f.Type == effect.Link:
-			fmt.Fprintf(&details, "target %d ./%s\n%s\n", len(f.Target), e.Name, f.Target)
+		case f.Type == effect.Link:
+			details.WriteString(printLink(e, f, s))
 		case e.kind() == "file" && f.Type == effect.Regular && !t.stillMatches(e, was, s):
 			c, err := s.Content(f)
 			if err != nil {
@@ -76,6 +76,19 @@ func (t treePrinter) stillMatches(e Entry, was treeState, s effect.State) bool {
 	altered, err := s.Alters(effect.Resource{Kind: effect.Path, Name: path.Join(t.Path, e.Name)})
 	found := was.entries[e.Name]
 	return err == nil && !altered && found.kind == "file" && found.rest == ""
+}
+
+// printLink returns what the probe prints about a link in the place of an entry.
+func printLink(e Entry, link effect.File, s effect.State) string {
+	target := fmt.Sprintf("target %d ./%s\n%s\n", len(link.Target), e.Name, link.Target)
+	if e.kind() != "file" {
+		return target
+	}
+	linked := predictLinkedMode(link.Path, s)
+	if linked == "" {
+		return target
+	}
+	return target + linkedModeMark + linked + " ./" + e.Name + "\n"
 }
 
 // printEntry returns what the probe prints about the content of a file, given the room that is left

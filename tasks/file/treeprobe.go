@@ -9,7 +9,7 @@ import (
 
 // Probe prints the type, mode and owner of the directory and each entry, and
 // link targets. For files that differ, it adds digest, size and old text (up to
-// 64 KiB each and 1 MiB in total). With Purge, it also lists the whole
+// 64 KiB each and 1 MiB in total), or the mode behind a link. With Purge, it also lists the whole
 // directory. It starts a fixed number of processes if nothing differs and the
 // tree has no links.
 func (t Tree) Probe() sh.Script {
@@ -54,10 +54,11 @@ set -- $s
 k=0
 for x in $l; do
 	n=./${x#* }
+	if [ -L "$n" ]; then t=$(readlink "$n") && printf 'target %s %s\n%s\n' "${#t}" "$n" "$t" || exit; fi
 	case $x in
-	d\ *) ;;
-	l\ *) if [ -L "$n" ]; then t=$(readlink "$n") && printf 'target %s %s\n%s\n' "${#t}" "$n" "$t" || exit; fi ;;
+	[dl]\ *) ;;
 	*)
+		if [ -L "$n" ] && [ -f "$n" ]; then stat -L -c '`+linkedModeMark+`%a %n' "$n" || exit; fi
 		if [ ! -f "$n" ] || [ -L "$n" ]; then continue; fi
 		h=${1#\\}
 		h=${h%% *}

@@ -86,6 +86,10 @@ func readTree(tree string, root state) (treeState, error) {
 			if n, err = strconv.Atoi(f[0]); err == nil && n >= 0 && n < len(after) {
 				s.detail, after = after[:n], after[n+1:]
 			}
+		case word+" " == linkedModeMark && len(f) >= 2:
+			name = strings.TrimPrefix(detail, f[0]+" ")
+			s = t.entries[path.Clean(name)]
+			s.rest = linkedModeMark + f[0] + "\n"
 		case word == "body" && len(f) == 4:
 			name = f[3]
 			s = t.entries[path.Clean(name)]

@@ -65,10 +65,11 @@ set -- $s
 k=0
 for x in $l; do
 	n=./${x#* }
+	if [ -L "$n" ]; then t=$(readlink "$n") && printf 'target %s %s\n%s\n' "${#t}" "$n" "$t" || exit; fi
 	case $x in
-	d\ *) ;;
-	l\ *) if [ -L "$n" ]; then t=$(readlink "$n") && printf 'target %s %s\n%s\n' "${#t}" "$n" "$t" || exit; fi ;;
+	[dl]\ *) ;;
 	*)
+		if [ -L "$n" ] && [ -f "$n" ]; then stat -L -c 'linked-mode %a %n' "$n" || exit; fi
 		if [ ! -f "$n" ] || [ -L "$n" ]; then continue; fi
 		h=${1#\\}
 		h=${h%% *}

@@ -46,5 +46,6 @@ else
 	while [ ! -e "$d" ]; do d=${d%/*} d=${d:-/}; done
 	[ ! -d "$d" ] || [ -x "$d" ] || { printf 'cannot look into %s\n' "$d" >&2; exit 1; }
 	echo missing
-fi
+fi &&
+if [ -L "$p" ] && [ -f "$p" ]; then stat -L -c 'linked-mode %a' "$p"; fi
 }
