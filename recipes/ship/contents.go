@@ -61,6 +61,10 @@ func (s Service) readLocal(ctx context.Context, machine string) (contents, error
 		if err != nil {
 			return c, fmt.Errorf("reading %s: %w", s.Directory, err)
 		}
+		err = c.checkLinks()
+		if err != nil {
+			return c, fmt.Errorf("in %s, %w", s.Directory, err)
+		}
 	}
 	if s.Package == "" && s.Binary == "" {
 		return c, nil

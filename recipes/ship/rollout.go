@@ -22,6 +22,7 @@ type rollout struct {
 	Service
 	found state
 	to    release
+	files contents // empty if the host goes back to a kept release
 }
 
 func (r rollout) add(h *recipes.Host, installation []tasks.Task) {
@@ -35,6 +36,10 @@ func (r rollout) add(h *recipes.Host, installation []tasks.Task) {
 	r.concealSecretFiles(h)
 	if _, isHTTP := r.Health.(condition.HTTP); isHTTP && r.found.lacksCurl { // otherwise a good release would be rolled back
 		h.Task(expect.That{Condition: condition.Command{Name: "curl is installed", Script: "command -v curl || { echo 'the health check needs the package curl'; exit 1; }"}})
+	}
+	targets := r.linkTargets(r.files)
+	if len(targets.Links) > 0 {
+		h.Task(targets)
 	}
 	h.Task(user.Group{Name: r.Name, System: true})
 	h.Task(account{Name: r.Name})

@@ -37,7 +37,7 @@ type Service struct {
 	Package    string            // the directory of a main package, which is built for each host without cgo
 	BuildFlags []string          // more arguments of "go build", such as "-tags=prod"
 	Binary     string            // a ready program for Linux, or a script
-	Directory  string            // a directory, with all that is in it
+	Directory  string            // a directory, with all that is in it; a relative link must stay inside
 	Files      map[string]string // more files, such as a rendered configuration, by relative path
 
 	// Command is the program and its arguments, which are passed as they are. The program's path is
@@ -110,7 +110,7 @@ func (s Service) add(h *recipes.Host) error {
 		return err
 	}
 	name := found.nameFor(s.digest(files))
-	rollout{Service: s, found: found, to: release{name: name, unit: s.unit(name)}}.add(h, s.installation(name, files))
+	rollout{Service: s, found: found, to: release{name: name, unit: s.unit(name)}, files: files}.add(h, s.installation(name, files))
 	return s.claimName(play, h.Name, name)
 }
 
