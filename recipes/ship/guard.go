@@ -11,12 +11,14 @@ import (
 
 // guard fails if the survey is out of date. Facts are gathered even while another run has the host's lock,
 // and a rollout from those could overwrite or remove the release that the other run has shipped.
+// It also fails if a drop-in overrides the release's environment.
 type guard struct {
 	Service     string
 	HistoryFile string
 	ReleasesDir string
 
-	test sh.Script `definition:"-"` // it has a digest of the secrets
+	test      sh.Script `definition:"-"` // it has a digest of the secrets
+	overrides sh.Script `definition:"-" digest:"-"`
 
 	binary, directory string `definition:"-" digest:"-"` // on the control node
 }
@@ -28,7 +30,7 @@ func (r rollout) guard(history []string) guard {
 	if r.Release == "" {
 		test += " && d=" + sh.Word(r.dir(r.to.name)) + " && " + sh.Group(`[ ! -e "$d`+secretsFile+`" ] || `+r.hasSecrets())
 	}
-	g := guard{Service: r.Name, HistoryFile: r.historyFile(), ReleasesDir: r.releasesDir(), test: test}
+	g := guard{Service: r.Name, HistoryFile: r.historyFile(), ReleasesDir: r.releasesDir(), test: test, overrides: r.findEnvironmentOverrides()}
 	if r.Release == "" {
 		g.binary, g.directory = r.Binary, r.Directory
 	}
@@ -42,13 +44,19 @@ func (g guard) LocalPaths() []string { return []string{g.binary, g.directory} }
 
 func (g guard) String() string { return "releases of " + g.Service }
 
-func (g guard) Probe() sh.Script { return g.test + " && echo same || echo other" }
+func (g guard) Probe() sh.Script {
+	return g.test + " && echo same || echo other\n" + sh.Subshell(g.overrides)
+}
 
 func (guard) Sample() (before, after string) { return "same\n", "same\n" }
 
-func (guard) Plan(got string) (tasks.Change, error) {
-	if got != "same\n" {
+func (g guard) Plan(got string) (tasks.Change, error) {
+	overrides, isSame := strings.CutPrefix(got, "same\n")
+	if !isSame {
 		return tasks.Change{}, &tasks.FinalError{Err: errors.New("another run has shipped a release since this one began; run it again")}
+	}
+	if overrides != "" {
+		return tasks.Change{}, &overriddenError{overrides}
 	}
 	return tasks.Change{}, nil
 }

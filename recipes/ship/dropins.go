@@ -1,0 +1,61 @@
+package ship
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// findEnvironmentOverrides prints a line for each way in which a drop-in keeps a variable of the release from
+// the process. Environment= cannot, since files take precedence; see systemd.exec(5).
+//
+// It is not part of the survey, which comes before the tasks that may write or repair a drop-in.
+func (r rollout) findEnvironmentOverrides() sh.Script {
+	return "name=" + sh.Word(r.Name) + "\n" + r.listVariables() + `
+` + forEachDropIn(`[ -f "$f" ] || continue
+	{ cat "$f"; echo; } | sed -n -e 's/[[:space:]]*$//' -e "s/%[Np]/$name/g; s/%n/$name.service/g; s,%E,/etc,g" \
+		-e 's/^[[:space:]]*\([A-Za-z]*\)[[:space:]]*=/\1 /p' | while read -r setting value; do
+		case $setting:$value in
+		EnvironmentFile:) printf '%s\n' "$f has an empty EnvironmentFile=, which drops the release's environment and secrets" ;;
+		EnvironmentFile:*)
+			(IFS=; for file in ${value#-}; do
+				[ -f "$file" ] || continue
+				for v do
+					if grep -q "^[[:space:]]*$v[[:space:]]*=" "$file"; then printf '%s\n' "$f loads $file, which overrides the release's $v"; fi
+				done
+			done) ;;
+		UnsetEnvironment:*)
+			for v do
+				case " $value " in *[\ \"\']"$v"[\ \"\']*) printf '%s\n' "$f unsets the release's $v" ;; esac
+			done ;;
+		esac
+	done`)
+}
+
+// listVariables sets "$@" to the names of the release's variables. Only the host knows those of an earlier one.
+func (r rollout) listVariables() sh.Script {
+	if r.Release == "" {
+		names := slices.Concat(slices.Sorted(maps.Keys(r.Environment)), slices.Sorted(maps.Keys(r.SecretEnvironment)))
+		return sh.Cmd("set", append([]string{"--"}, names...)...)
+	}
+	dir := r.dir(r.to.name)
+	return `set -- $(for f in ` + sh.Word(dir+environmentFile) + " " + sh.Word(dir+secretsFile) + `; do
+	[ ! -f "$f" ] || sed -n 's/^\([A-Za-z_][A-Za-z0-9_]*\)=".*/\1/p' "$f"
+done)`
+}
+
+// overriddenError has the lines of [rollout.findEnvironmentOverrides].
+type overriddenError struct{ found string }
+
+func (e *overriddenError) Error() string {
+	lines := slices.Sorted(strings.SplitSeq(strings.TrimSpace(e.found), "\n"))
+	return strings.Join(slices.Compact(lines), "; ") // a drop-in may be listed twice
+}
+
+// Hint implements [tasks.Hinter].
+func (*overriddenError) Hint() string {
+	return "remove that setting or variable, and restart the service if it runs; a task that does so must come before the service. " +
+		"To override a variable on purpose, move the drop-in's line to Unit"
+}
