@@ -11,7 +11,7 @@ import (
 
 // guard fails if the survey is out of date. Facts are gathered even while another run has the host's lock,
 // and a rollout from those could overwrite or remove the release that the other run has shipped.
-// It also fails if a drop-in overrides the release's environment.
+// It also fails if a drop-in overrides the release's environment, and warns of files that were added to the release.
 type guard struct {
 	Service     string
 	HistoryFile string
@@ -19,6 +19,7 @@ type guard struct {
 
 	test      sh.Script `definition:"-"` // it has a digest of the secrets
 	overrides sh.Script `definition:"-" digest:"-"`
+	added     added     `definition:"-" digest:"-"`
 
 	binary, directory string `definition:"-" digest:"-"` // on the control node
 }
@@ -30,7 +31,7 @@ func (r rollout) guard(history []string) guard {
 	if r.Release == "" {
 		test += " && d=" + sh.Word(r.dir(r.to.name)) + " && " + sh.Group(`[ ! -e "$d`+secretsFile+`" ] || `+r.hasSecrets())
 	}
-	g := guard{Service: r.Name, HistoryFile: r.historyFile(), ReleasesDir: r.releasesDir(), test: test, overrides: r.findEnvironmentOverrides()}
+	g := guard{Service: r.Name, HistoryFile: r.historyFile(), ReleasesDir: r.releasesDir(), test: test, overrides: r.findEnvironmentOverrides(), added: r.added()}
 	if r.Release == "" {
 		g.binary, g.directory = r.Binary, r.Directory
 	}
@@ -44,21 +45,23 @@ func (g guard) LocalPaths() []string { return []string{g.binary, g.directory} }
 
 func (g guard) String() string { return "releases of " + g.Service }
 
+// Probe prints "same" or "other", the overrides and, after a NUL, the listing of the release.
 func (g guard) Probe() sh.Script {
-	return g.test + " && echo same || echo other\n" + sh.Subshell(g.overrides)
+	return g.test + " && echo same || echo other\n" + sh.Lines(sh.Subshell(g.overrides), `printf '\0'`, sh.Subshell(g.added.list()))
 }
 
 func (guard) Sample() (before, after string) { return "same\n", "same\n" }
 
 func (g guard) Plan(got string) (tasks.Change, error) {
-	overrides, isSame := strings.CutPrefix(got, "same\n")
+	lines, listing, _ := strings.Cut(got, "\x00")
+	overrides, isSame := strings.CutPrefix(lines, "same\n")
 	if !isSame {
 		return tasks.Change{}, &tasks.FinalError{Err: errors.New("another run has shipped a release since this one began; run it again")}
 	}
 	if overrides != "" {
 		return tasks.Change{}, &overriddenError{overrides}
 	}
-	return tasks.Change{}, nil
+	return tasks.Change{Warning: g.added.warning(listing)}, nil
 }
 
 // Effects claims all releases, so that those which are kept are not leftovers.
