@@ -9,8 +9,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// guard fails if the survey is out of date. Facts are gathered even while another run has the host's lock,
-// and a rollout from those could overwrite or remove the release that the other run has shipped.
+// guard fails if the survey is out of date. That may be from a saved plan, or from before the host was locked,
+// and a rollout from it could overwrite or remove the release that another run has shipped since.
 // It also fails if a drop-in overrides the release's environment, and warns of files that were added to the release.
 type guard struct {
 	Service     string
