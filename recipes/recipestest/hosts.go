@@ -22,6 +22,7 @@ type hosts struct {
 	misuse error // the first one
 
 	differed, undone tally
+	turns            []turn // of an Apply, in order
 }
 
 // tally says where some kind of result has occurred.
@@ -57,6 +58,9 @@ func (h *hosts) Report(e report.Event) {
 	}
 	if misuse, ok := errors.AsType[misuseError](e.Err); ok && h.misuse == nil {
 		h.misuse = misuse
+	}
+	if !h.check {
+		h.turns = withOutcome(h.turns, e)
 	}
 	f := h.failureOf(simulation.Task{Owner: e.Host, Name: e.Task, ID: e.ID})
 	if f != nil && (e.Result == report.Failed || e.Result == report.Rescued) {

@@ -19,10 +19,7 @@ type place struct {
 // places returns where a step is probed. For a deferred task, that is every queried
 // host, and its own host for Unless.
 func places(host string, s *program.Step) (all []place) {
-	task, on := s.Task, host
-	if s.On != nil {
-		on = s.On.Name
-	}
+	task, on := s.Task, hostOf(host, s)
 	if s.Flow != nil && s.Flow.Call != nil {
 		task = s.Flow.Call.StandIn
 	}
@@ -36,6 +33,14 @@ func places(host string, s *program.Step) (all []place) {
 		all = append(all, place{probeAt(on, task.Probe()), s.Title, task})
 	}
 	return all
+}
+
+// hostOf returns the host that runs a step.
+func hostOf(owner string, s *program.Step) string {
+	if s.On != nil {
+		return s.On.Name
+	}
+	return owner
 }
 
 // workOf returns the places of a play's steps, by host and title.

@@ -28,10 +28,18 @@ func (w *World) Check() string {
 // changed before it. If something has, in this Apply or an earlier one, that change is
 // assumed to be the fix: the task is "settled", which means applied with an unknown diff.
 // Use [World.Then] to say what its probe prints instead.
+//
+// The test fails if a task needs an account or a path that only a later task creates, unless a
+// new system has that, or an earlier package, script or service may have made it. If your hosts
+// have it from the start, pass the later task's "after" sample to [World.Prints].
 func (w *World) Apply() string {
 	w.t.Helper()
 	h := &hosts{world: w, memory: w.memory}
 	text := w.run(h)
+	err := w.order.follow(w.play, h.turns)
+	if err != nil {
+		w.t.Fatal(err)
+	}
 	w.endFailures(text)
 	w.undoConflicts(h.undone.hosts)
 	w.cured = w.cured || len(h.differed.hosts) > 0

@@ -45,6 +45,8 @@ type World struct {
 	outputs  map[[2]string]string // of tasks that always run
 	unplaced map[[2]string]string // what probes print whose tasks have not been added yet
 
+	order order
+
 	memory
 	then  map[[2]string][]func()
 	fails map[[2]string]failures // in the next Apply
@@ -64,7 +66,7 @@ const (
 func Simulate(t testing.TB, play *recipes.Play) *World {
 	t.Helper()
 	w := &World{
-		t: t, memory: newMemory(), matched: map[[2]string]bool{},
+		t: t, order: newOrder(), memory: newMemory(), matched: map[[2]string]bool{},
 		handlers: map[string][]program.Marker{}, dynamic: map[string]bool{}, interpreted: map[string]bool{},
 		outputs: map[[2]string]string{}, unplaced: map[[2]string]string{}, creators: map[string][]string{},
 		then: map[[2]string][]func(){}, fails: map[[2]string]failures{}, lived: map[string]bool{}, made: map[string]bool{},
@@ -88,6 +90,7 @@ func (w *World) adopt(play *recipes.Play) {
 		}
 	}
 	for _, s := range play.Stages {
+		w.order.addHosts(s)
 		for _, h := range s.Creates {
 			w.creators[h.Name] = append(w.creators[h.Name], s.Name)
 		}
@@ -113,6 +116,9 @@ func (w *World) extend(results map[string]map[string]string) (*recipes.Play, err
 // add records a step. Those that may undo each other share their probe's output.
 func (w *World) add(host string, s *program.Step, undoes bool) {
 	w.dynamic[host] = w.dynamic[host] || s.Kind == program.After
+	if s.On != nil {
+		w.order.addHost(*s.On)
+	}
 	if s.Marker != nil {
 		w.addHandler(host, *s.Marker)
 	}
@@ -143,6 +149,7 @@ func SimulateAfter(t testing.TB, earlier, play *recipes.Play) *World {
 	t.Helper()
 	before, w := Simulate(t, earlier), Simulate(t, play)
 	if len(earlier.Needs()) > 0 || before.framed { // only a run shows all its stages, or what its YAML does
+		before.order.unknown = true // its hosts need not have been new
 		before.Apply()
 		earlier = before.play
 	}
@@ -167,6 +174,9 @@ func (w *World) inherit() {
 		skipped := map[*program.Step]bool{}
 		for s := range stepsOf(part) {
 			w.lived[host] = true
+			if s.Kind != program.Try && s.Kind != program.Barrier {
+				w.order.assume(hostOf(host, s), s.Task)
+			}
 			if s.Block != nil {
 				for rescue := range program.Walk(s.Block.Rescue...) {
 					skipped[rescue] = true
@@ -207,8 +217,10 @@ func (w *World) Prints(host, task, text string) {
 	found := w.find(host, task)
 	for _, p := range found {
 		w.set(p.at, text)
+		w.order.assume(p.host, p.task)
 	}
 	if len(found) == 0 {
+		w.order.unknown = true
 		w.unplaced[[2]string{host, task}] = text
 	}
 }
