@@ -8,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/simulation"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 // Check returns what [World.Apply] would do, in order, and changes nothing. The text is
@@ -56,12 +57,40 @@ func (w *World) Apply() string {
 
 // undoConflicts gives the tasks that undo each other work for the next run, except on hosts that have not finished.
 func (w *World) undoConflicts(unfinished map[string]bool) {
-	for host, all := range program.OutlineOf(w.play.Context()).SecondRun {
+	secondRun := program.OutlineOf(w.play.Context()).SecondRun
+	w.keepRemovalsInSync(secondRun, unfinished)
+	for host, all := range secondRun {
 		if unfinished[host] {
 			continue
 		}
 		for _, u := range slices.Backward(all) { // of two tasks with one name, the first is probed next
 			w.undo(probeAt(host, u.Task.Probe()), u.Task.String(), u.Output)
+		}
+	}
+}
+
+// keepRemovalsInSync is for the tasks that share their probe with an undone one, and are in sync on a new host.
+// They have never been applied, so they would see the other's sample, although a real run writes the file anew.
+func (w *World) keepRemovalsInSync(secondRun map[string][]program.Undone, unfinished map[string]bool) {
+	rewritten := map[at]bool{}
+	for host, all := range secondRun {
+		for _, u := range all {
+			rewritten[probeAt(host, u.Task.Probe())] = !unfinished[host]
+		}
+	}
+	if len(rewritten) == 0 {
+		return
+	}
+	for _, found := range w.work() {
+		for _, p := range found {
+			sampler, samples := p.task.(tasks.Sampler)
+			if !samples || !rewritten[p.at] || w.shared[p.at] {
+				continue
+			}
+			before, after := sampler.Sample()
+			if before == after {
+				w.undo(p.at, p.name(), after)
+			}
 		}
 	}
 }

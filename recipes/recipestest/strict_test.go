@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/recipestest"
 	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/wait"
 )
 
@@ -47,5 +48,20 @@ func TestFailTakesEffectOrEndsTheTest(t *testing.T) {
 	}
 	if why := fatal(t, func(t testing.TB) { upgrade(t, "directory /app") }); !strings.Contains(why, "directory /app was to fail") {
 		t.Errorf("a task in sync ends the test with %q", why)
+	}
+}
+
+func TestSecondApplyOfEditsToASecret(t *testing.T) {
+	world := recipestest.Simulate(t, alone(t, inOrder(
+		file.Secret{Path: "/etc/env", Body: sh.NewSecret("PASSWORD=correct-horse\n")},
+		file.Line{Path: "/etc/env", Match: "^PORT=", Absent: true},
+		file.Line{Path: "/etc/env", Line: "PORT=80", Create: true},
+	)))
+	world.Apply()
+	for range 2 {
+		run := world.Apply()
+		if !strings.Contains(run, "file /etc/env") || !strings.Contains(run, "line in /etc/env: PORT=80") || strings.Contains(run, "no line in") {
+			t.Errorf("want changes by the secret and the line, but not by the removal:\n%s", run)
+		}
 	}
 }
