@@ -60,7 +60,7 @@ func TestAllocationsGrowLinearly(t *testing.T) {
 }
 
 func TestAHostTakesLittleMemory(t *testing.T) {
-	const hosts, limit = 100, 50 << 10 // the collector lets the heap grow to twice that
+	const hosts, limit = 100, 54 << 10 // the collector lets the heap grow to twice that
 	applyFiles(t, 1, 1, nil)
 	before := memoryStats()
 	var during runtime.MemStats

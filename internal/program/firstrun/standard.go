@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// standardAccounts are the users and groups that the images of common systems and clouds come with.
+// standardAccounts are the users and groups that the images of common systems and clouds may come with.
+// A name too many, here or below, only leaves a mistake to the real run.
 const standardAccounts = `
 abuild adm admin administrator alarm almalinux alpine arch at audio avahi azureuser backup bin cdrom centos chrony
 clevis cloud cockpit colord core cron crontab cyrus daemon dbus debian dhcpcd dialout dip disk dnsmasq ec2-user fax
