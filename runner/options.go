@@ -136,7 +136,8 @@ type Options struct {
 
 	// CommandLine is for programs that have the flags of the hrun command. Hints then name
 	// flags instead of options, and a canceled run waits for a reporter that blocks. If
-	// the secrets come from a *secrets.Store, Play.Secrets has that type too.
+	// the secrets come from a *secrets.Store, Play.Secrets has that type too. Runs also use
+	// what the inventory's commands have printed earlier, so they must not overlap.
 	CommandLine bool
 
 	timing session.Timing // shortened by tests

@@ -55,6 +55,9 @@ func (c *Client) request(ctx context.Context, dryRun bool) (*request, error) {
 		source = secrets.New(secrets.Beside(c.inv.Dir()), false)
 	}
 	q := &request{inv: c.inv, options: c.options, staleCaches: c.staleCaches, user: systemssh.User{Ask: c.options.SSHPrompt, Tell: c.options.SSHNotice}}
+	if !c.options.CommandLine { // a command has already read the parameters of this run
+		q.inv = isolated(c.inv)
+	}
 	q.secrets = credentials.NewSecrets(source, dryRun, c.options.Conceal, &q.mask.Set)
 	if store, ok := source.(*secrets.Store); ok && c.options.CommandLine {
 		q.store = store
@@ -83,6 +86,13 @@ func (c *Client) request(ctx context.Context, dryRun bool) (*request, error) {
 	}
 	q.limit = func(host string) bool { return matched[host] }
 	return q, nil
+}
+
+// isolated returns a view of the inventory that runs the commands of its values anew, and keeps their output to itself.
+func isolated(inv *inventory.Inventory) *inventory.Inventory {
+	view := inv.For(inventory.Run{})
+	roster.Unwrap(view.Roster(inventory.Host{})).Resolver().Isolate()
+	return view
 }
 
 // engine returns the engine for one run.

@@ -10,10 +10,20 @@ import (
 
 // cache holds the values that were read. All copies of a resolver share it.
 type cache struct {
-	mu      sync.Mutex
-	answers map[string]*answer // by source
-
+	table
 	vaults passwords // of ansible-vault
+}
+
+// table holds answers by source.
+type table struct {
+	mu      sync.Mutex
+	answers map[string]*answer
+}
+
+func (t *table) expire() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	maps.DeleteFunc(t.answers, func(_ string, a *answer) bool { return a.done() && a.passing() })
 }
 
 // answer is the result of reading a value.
@@ -41,13 +51,17 @@ func (a *answer) passing() bool { return !a.lasting || a.err != nil }
 // Errors are not cached, except for a failed prompt, which would otherwise repeat for
 // each host.
 func (r *Resolver) once(key string, lasting bool, read func() (string, error)) (string, error) {
-	r.mu.Lock()
-	a, asked := r.answers[key]
+	t := &r.table
+	if r.own != nil && !lasting {
+		t = r.own
+	}
+	t.mu.Lock()
+	a, asked := t.answers[key]
 	if !asked {
 		a = &answer{over: make(chan struct{}), lasting: lasting}
-		r.answers[key] = a
+		t.answers[key] = a
 	}
-	r.mu.Unlock()
+	t.mu.Unlock()
 	if asked {
 		if !a.done() {
 			select {
@@ -65,9 +79,9 @@ func (r *Resolver) once(key string, lasting bool, read func() (string, error)) (
 	defer func() {
 		if a.err != nil && !strings.HasPrefix(key, "prompt\x00") {
 			a.aborted = r.Context().Err() != nil
-			r.mu.Lock()
-			delete(r.answers, key)
-			r.mu.Unlock()
+			t.mu.Lock()
+			delete(t.answers, key)
+			t.mu.Unlock()
 		}
 		close(a.over)
 	}()
@@ -76,11 +90,17 @@ func (r *Resolver) once(key string, lasting bool, read func() (string, error)) (
 	return a.value, a.err
 }
 
-// Expire drops the values that are cached for one run.
+// Isolate gives the resolver and its later copies their own values for one run, so that other runs neither
+// supply nor expire them. Lasting values stay shared. Call it before the resolver is in use.
+func (r *Resolver) Isolate() { r.own = &table{answers: map[string]*answer{}} }
+
+// Expire drops the values that are cached for one run. Those of the shared cache go too, since a program
+// may read its parameters from there before each run.
 func (r *Resolver) Expire() {
-	r.mu.Lock()
-	maps.DeleteFunc(r.answers, func(_ string, a *answer) bool { return a.done() && a.passing() })
-	r.mu.Unlock()
+	r.expire()
+	if r.own != nil {
+		r.own.expire()
+	}
 	r.vaults.mu.Lock()
 	r.vaults.read = r.vaults.read && r.vaults.err == nil
 	r.vaults.mu.Unlock()
@@ -90,6 +110,7 @@ func (r *Resolver) Expire() {
 func (r *Resolver) Renewed() *Resolver {
 	made := *r
 	made.Loading, made.cache = false, &cache{}
+	made.own = nil
 	r.vaults.mu.Lock()
 	made.vaults.all, made.vaults.read = r.vaults.all, r.vaults.read && r.vaults.err == nil
 	r.vaults.mu.Unlock()

@@ -41,11 +41,12 @@ type Resolver struct {
 	RunSecret func(name string) (string, error) // replaces Options.Secret, and is not cached
 
 	*cache
+	own *table // nil unless it is isolated; see [Resolver.Isolate]
 }
 
 // NewResolver returns a resolver with an empty cache and no secrets.
 func NewResolver(o Options) *Resolver {
-	return &Resolver{Options: o, MaxFile: input.Inventory, Secrets: &secret.Set{}, cache: &cache{answers: map[string]*answer{}}}
+	return &Resolver{Options: o, MaxFile: input.Inventory, Secrets: &secret.Set{}, cache: &cache{table: table{answers: map[string]*answer{}}}}
 }
 
 // Context returns the run's context.
