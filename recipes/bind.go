@@ -47,7 +47,7 @@ func (b bound) Build(p *Play) error {
 	if err != nil {
 		return err
 	}
-	p.give(r)
+	p.giveRecipe(r)
 	return p.buildRecipe(r)
 }
 

@@ -4,6 +4,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/program/held"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -40,14 +41,31 @@ func (p *Play) give(parameters any) {
 		}
 		return true
 	})
-	p.given.Add(slices.DeleteFunc(secrets, func(s string) bool { return plain[s] })...)
+	for _, s := range secrets {
+		if plain[s] {
+			p.held().Exempt(s)
+		} else {
+			p.given.Add(s)
+		}
+	}
 }
+
+// giveRecipe records all secrets of a recipe, also those that are not parameters.
+func (p *Play) giveRecipe(r Recipe) {
+	p.give(r)
+	if _, later := r.(bound); !later { // it has yet to get its parameters
+		p.held().Search(r)
+	}
+}
+
+func (p *Play) held() *held.Finder { return held.Of(p.Context()) }
 
 // maskFaults returns the play's errors with its secrets masked, because an
 // error may quote its input.
 func (p *Play) maskFaults() error {
 	var known secret.Set
 	known.Add(secret.Convert(slices.Concat(p.KnownSecrets(), p.Concealed()), sh.Secret.Reveal)...)
+	known.Add(p.held().Secrets()...)
 	for i, err := range p.faults.Errors {
 		p.faults.Errors[i] = known.MaskError(err)
 	}

@@ -144,7 +144,7 @@ func (p *Play) build(rs []Recipe) error {
 		p.final = false
 		name, r := unwrap(r)
 		p.recipe = r
-		p.give(r)
+		p.giveRecipe(r)
 		if err := p.buildAudited(name, r); err != nil {
 			if !strings.HasSuffix(name, ".yml") && !strings.HasSuffix(name, ".yaml") { // a playbook's errors name their own file
 				err = fmt.Errorf("recipe %s: %w", name, err)

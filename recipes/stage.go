@@ -85,6 +85,7 @@ func (p *Play) Stage(name string, hosts []inventory.Host, roles ...Role) *Stage 
 	s := &Stage{Name: name, play: p}
 	seen, place := map[string]bool{}, "stage "+strconv.Itoa(len(p.Stages)+1)
 	s.adoptFlow(roles)
+	p.held().Search(roles)
 	for _, in := range hosts {
 		h := newHost(in)
 		h.play, h.draft = p.playOf(in), draft{stage: len(p.Stages) + 1, place: place, within: name + ": ", building: true, varies: p.aside != nil}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks"
 )
 
@@ -16,18 +17,25 @@ const (
 )
 
 // Tagged returns a role that adds the tags to all tasks of r.
-func Tagged(r Role, tags ...string) Role { return RoleFunc(taggedRole{r, tags}.on) }
+func Tagged(r Role, tags ...string) Role { return RoleFunc(taggedRole{&r, tags}.on) }
 
 // taggedRole replaces a closure, which would count as the user's code wherever [Tagged] is inlined.
 type taggedRole struct {
-	role Role
+	role *Role // a pointer, so that a build can recognize it
 	tags []string
 }
 
 func (t taggedRole) on(h *Host) error {
 	h.AddError(checkTags(t.tags))
 	defer h.tag(t.tags)()
-	return t.role.On(h)
+	role := *t.role
+	if h.play != nil {
+		program.PerBuild(h.play.Context(), t.role, func() bool {
+			h.play.held().Search(role)
+			return true
+		})
+	}
+	return role.On(h)
 }
 
 // tag applies the tags to everything that is added until leave is called.

@@ -122,12 +122,24 @@ func Follow[S any](s *Set, list func() []S, reveal func(S) string) (stop func())
 
 // FollowTail is like [Follow] for a list that only grows at its end. It reads each secret once, so
 // the length of the list does not slow down masking unless the list is copied for each call.
-func FollowTail[S ~string](s *Set, list func() []S) (stop func()) {
+func FollowTail[S ~string](s *Set, list func() []S) (stop func()) { return followTail(s, list, s.Add) }
+
+// FollowInferred is like [FollowTail] for secrets that digests must not depend on; see [Set.Infer].
+func FollowInferred(s *Set, list func() []string) (stop func()) {
+	return followTail(s, list, func(secrets ...string) {
+		for _, secret := range secrets {
+			s.Infer(secret)
+			s.Infer(lines(secret)...)
+		}
+	})
+}
+
+func followTail[S ~string](s *Set, list func() []S, add func(...string)) (stop func()) {
 	var seen atomic.Int64
 	return s.poll(func() {
 		from := seen.Load() // first, so that it is never beyond the list
 		if added := list()[from:]; len(added) > 0 {
-			s.Add(Convert(added, func(secret S) string { return string(secret) })...)
+			add(Convert(added, func(secret S) string { return string(secret) })...)
 			seen.Store(from + int64(len(added)))
 		}
 	})

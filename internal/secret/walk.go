@@ -6,6 +6,7 @@ import "reflect"
 type Part struct {
 	Value reflect.Value
 	Field reflect.StructField // zero unless the value is a field
+	In    reflect.Type        // the struct that has the field
 	Name  string              // of the closest exported field around it that is not embedded
 	Key   bool                // it is the key of a map
 }
@@ -38,7 +39,7 @@ func walk(p Part, followed map[pointer]bool, visit func(Part) bool) {
 		}
 	case reflect.Struct:
 		for field, value := range v.Fields() {
-			inner := Part{Value: value, Field: field, Name: p.Name}
+			inner := Part{Value: value, Field: field, In: v.Type(), Name: p.Name}
 			if field.IsExported() && !field.Anonymous {
 				inner.Name = field.Name
 			}

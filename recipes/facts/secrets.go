@@ -3,6 +3,7 @@ package facts
 import (
 	"reflect"
 
+	"github.com/hrun-dev/hrun/internal/program/held"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -19,8 +20,8 @@ func secretsIn(value any) (all []sh.Secret) {
 		case v.Kind() == reflect.Pointer && v.IsNil():
 			return false
 		case v.Type() == reflect.TypeFor[sh.Secret]():
-			if text := v.FieldByName("value"); !text.IsNil() { // no method can be called in an unexported field
-				all = append(all, sh.NewSecret(text.Elem().String()))
+			if !v.IsZero() {
+				all = append(all, sh.NewSecret(held.Reveal(v)))
 			}
 			return false
 		case v.CanInterface() && v.Type().Implements(reflect.TypeFor[tasks.Secretive]()) && !(inField && v.IsZero()):

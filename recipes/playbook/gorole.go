@@ -20,6 +20,7 @@ import (
 	ansible "github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/cachedfile"
+	"github.com/hrun-dev/hrun/internal/program/held"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -157,6 +158,7 @@ func (b *building) run(a interp.Arrival, role recipes.Role, secrets recipes.Secr
 		build.Adding = b.noteAssigned
 		build.Listing = build.Listing || a.Lenient
 	})
+	held.Of(b.role.outer.Context()).Search(role)
 	everything := recipes.Filter{Tags: []string{"all", recipes.Never}} // the play selects the tasks
 	_, err := everything.Build(ctx, recipes.Facts{a.Host.Name: a.Facts}, b.role.outer.Inventory, secrets, recipeFunc(func(p *recipes.Play) error {
 		b.play = p

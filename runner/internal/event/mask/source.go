@@ -3,6 +3,7 @@ package mask
 import (
 	"fmt"
 
+	"github.com/hrun-dev/hrun/internal/program/held"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
@@ -25,7 +26,7 @@ func (m *Mask) FollowPlays(plays []*recipes.Play, hosts []inventory.Host) {
 	m.stops = []func(){secret.FollowTail(&m.Set, inventory.SecretsOf(hosts...))}
 	for _, p := range plays {
 		m.Add(p.Concealed()...)
-		m.stops = append(m.stops, m.follow(p.KnownSecrets))
+		m.stops = append(m.stops, m.follow(p.KnownSecrets), m.followHeld(p))
 		if p.Inventory != nil {
 			m.stops = append(m.stops, m.FollowSet(secret.Of(p.Inventory)))
 		}
@@ -44,6 +45,12 @@ func (m *Mask) AddPlay(p *recipes.Play) {
 	m.AddStages(p.Stages)
 	stop := m.follow(p.KnownSecrets)
 	stop()
+	stop = m.followHeld(p)
+	stop()
+}
+
+func (m *Mask) followHeld(p *recipes.Play) (stop func()) {
+	return secret.FollowInferred(&m.Set, held.Of(p.Context()).Secrets)
 }
 
 func (m *Mask) follow(list func() []sh.Secret) (stop func()) {
