@@ -48,7 +48,7 @@ func (b bound) Build(p *Play) error {
 		return err
 	}
 	p.giveRecipe(r)
-	return p.buildRecipe(r)
+	return p.audit(r, func(a *binding.Audit) ([]string, error) { return a.FinishBound(b.variable, b.recipe) })
 }
 
 // buildAudited builds a recipe, and reports the parameters that a program has failed to give it.
@@ -57,12 +57,17 @@ func (p *Play) buildAudited(name string, r Recipe) error {
 	if isBound || p.Inventory == nil || !program.BuildOf(p.Context()).AuditsParameters {
 		return p.buildRecipe(r)
 	}
+	return p.audit(r, func(a *binding.Audit) ([]string, error) { return a.Finish(name, r) })
+}
+
+// audit builds a recipe, and then reports what finish finds, since the recipe may decode parameters itself.
+func (p *Play) audit(r Recipe, finish func(*binding.Audit) (warnings []string, missing error)) error {
 	audit := binding.StartAudit(p.Inventory)
 	err := p.buildRecipe(r)
 	if len(p.known) == 0 && slices.ContainsFunc(p.Needs(), func(n Need) bool { return !program.IsResult(n.Name) }) {
 		return err // it may decode them once it has its facts, and no task runs before that build
 	}
-	warnings, missing := audit.Finish(name, r)
+	warnings, missing := finish(audit)
 	for _, w := range warnings {
 		p.Warn("%s", w)
 	}

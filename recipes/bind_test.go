@@ -129,3 +129,59 @@ func TestParametersOfAProgram(t *testing.T) {
 		}
 	})
 }
+
+type vhost struct {
+	Root string `hrun:"required"`
+	Port int    `hrun:"required"`
+	TLS  bool   `hrun:"required"`
+}
+
+type sites struct {
+	Owner  string `hrun:"required"`
+	List   []vhost
+	ByName map[string]*vhost
+	Nested struct{ Main *vhost }
+	Shop   *webShop // which Build binds
+}
+
+func (s sites) Build(p *recipes.Play) error {
+	if s.Shop != nil {
+		return recipes.Bind("web_shop", s.Shop).Build(p)
+	}
+	return Listener{}.Build(p)
+}
+
+func TestBindChecksWhatTheProgramHasSet(t *testing.T) {
+	const hosts = "all: {hosts: {a: {}}, vars: {sites: {owner: ann}, web_shop: {version: v1, spares: 1}}}"
+	var nested sites
+	nested.Nested.Main = &vhost{Port: 80}
+	for name, test := range map[string]struct {
+		recipe           recipes.Recipe
+		missing, warning string
+	}{
+		"list":        {sites{List: []vhost{{Root: "/a", Port: 80}, {Port: 80}}}, "list[1].root", ""},
+		"map":         {&sites{ByName: map[string]*vhost{"shop": {Port: 80}, "none": nil}}, "by_name.shop.root", ""},
+		"pointer":     {nested, "nested.main.root", ""},
+		"false":       {sites{List: []vhost{{Root: "/a", Port: 80}}}, "", ""},
+		"0":           {sites{List: []vhost{{Root: "/a"}}}, "", "list[0].port, which is required"},
+		"bound later": {sites{Shop: &webShop{}}, "", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			play, err := recipes.Build(recipestest.Inventory(t, hosts), nil, recipes.Bind("sites", test.recipe))
+			if test.missing != "" {
+				e, ok := errors.AsType[*inventory.ParameterError](err)
+				if !ok || e.Name != test.missing || !errors.Is(err, inventory.ErrRequired) {
+					t.Errorf("error: %v", err)
+				}
+				return
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+			warnings := strings.Join(play.Warnings, "\n")
+			if !strings.Contains(warnings, test.warning) || test.warning == "" && warnings != "" {
+				t.Errorf("warnings: %q", warnings)
+			}
+		})
+	}
+}

@@ -33,11 +33,7 @@ func StartAudit(inv *inventory.Inventory) *Audit {
 // Finish returns an error for each required parameter that is missing, and warnings of variables
 // that the recipe has not got and of zeros that may be unintended. Name is as in the recipe's errors.
 func (a *Audit) Finish(name string, recipe any) (warnings []string, err error) {
-	decoded := map[reflect.Type]bool{}
-	for t, n := range a.ledger.Types() {
-		decoded[t] = n > a.before[t]
-	}
-	given := decode.Parameters(reflect.ValueOf(recipe), decoded)
+	given := decode.Parameters(reflect.ValueOf(recipe), a.decoded())
 	if len(given) == 0 {
 		return nil, nil
 	}
@@ -59,6 +55,45 @@ func (a *Audit) Finish(name string, recipe any) (warnings []string, err error) {
 		err = errors.Join(err, fmt.Errorf("parameter %s: %w; set the field, or %s", parameter, inventory.ErrRequired, advice))
 	}
 	return warnings, err
+}
+
+// FinishBound is like [Audit.Finish] for a recipe as it was passed to [Bind]. It checks the lists, maps and
+// pointers that the program has set, since those are not decoded.
+func (a *Audit) FinishBound(variable string, recipe any) (warnings []string, err error) {
+	given := copyOf(recipe)
+	skipped := a.decoded()
+	delete(skipped, given.Type()) // a concurrent run may have bound it
+	missing, doubtful := a.missing(withinReferences(decode.Parameters(given, skipped)))
+	warn := func(text string) { warnings = append(warnings, text) }
+	warnOfZeros(variable, doubtful, "which is required; unless you mean 0, set the field", warn)
+	cause := fmt.Errorf("%w; set the field, since a list, a map or a pointer of the program is taken whole", inventory.ErrRequired)
+	for _, name := range missing {
+		err = errors.Join(err, &inventory.ParameterError{Variable: variable, Name: name, Cause: cause})
+	}
+	return warnings, err
+}
+
+// decoded reports for each type whether it has been decoded since the audit began.
+func (a *Audit) decoded() map[reflect.Type]bool {
+	decoded := map[reflect.Type]bool{}
+	for t, n := range a.ledger.Types() {
+		decoded[t] = n > a.before[t]
+	}
+	return decoded
+}
+
+// withinReferences returns the parameters that are part of a list, a map or a pointer.
+func withinReferences(all []decode.Parameter) (within []decode.Parameter) {
+	var outer string // its parts follow it
+	for _, p := range all {
+		switch {
+		case outer != "" && isPart(p.Name, outer):
+			within = append(within, p)
+		case isReference(p.Value):
+			outer = p.Name
+		}
+	}
+	return within
 }
 
 // variableNames returns the variables that may be meant for a recipe, the most likely first.

@@ -44,11 +44,8 @@ func lackingDefaults(recipe any, given []decode.Parameter, ledger *decode.Ledger
 	}
 	var whole []string // a list, a map or a pointer replaces its default
 	for _, p := range given {
-		isPart := func(outer string) bool {
-			return strings.HasPrefix(p.Name, outer+".") || strings.HasPrefix(p.Name, outer+"[")
-		}
 		switch {
-		case slices.ContainsFunc(whole, isPart):
+		case slices.ContainsFunc(whole, func(outer string) bool { return isPart(p.Name, outer) }):
 		case p.Value.IsZero() && hasDefault[p.Name] && !ledger.SetToZero(p.Of, p.Key):
 			names = append(names, p.Name)
 		case isReference(p.Value):
@@ -56,6 +53,10 @@ func lackingDefaults(recipe any, given []decode.Parameter, ledger *decode.Ledger
 		}
 	}
 	return names
+}
+
+func isPart(name, outer string) bool {
+	return strings.HasPrefix(name, outer+".") || strings.HasPrefix(name, outer+"[")
 }
 
 // declaredDefaults returns the parameters that a recipe's method WithDefaults leads to, whether it returns the recipe,
