@@ -36,7 +36,10 @@ import (
 // set in any stage. As in a play, a stage with such tasks starts by gathering facts, and its hosts wait
 // for each other before each one. Its notify finds all handlers of the host, by name or by topic.
 //
-// Its [recipes.Result] has no output. In a Go recipe's stage, the meta actions that end something, or
+// Its [recipes.Result] has no output. In a Go recipe's stage, it also has no Err for a failure that
+// ignore_errors or rescue has handled; to see the failure, use [recipes.Step.IgnoreFailure] instead.
+//
+// In a Go recipe's stage, the meta actions that end something, or
 // that bring back or add hosts, fail the host before its first task. A function of
 // [recipes.Host.After] cannot use run_once. A read-only stage or a rolling update cannot have the task.
 //
