@@ -3,12 +3,14 @@ package runner_test
 import (
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/playbook"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -79,6 +81,30 @@ func TestSecretsOutsideParametersAreMasked(t *testing.T) {
 				t.Error(shown)
 			}
 		})
+	}
+}
+
+type privateRole struct{ role dsnRole }
+
+func (r privateRole) On(h *recipes.Host) error { return r.role.On(h) }
+
+func TestSecretOfAGoRoleIsMasked(t *testing.T) {
+	dir := t.TempDir()
+	roleDir := filepath.Join(dir, "roles", "db")
+	book := filepath.Join(dir, "site.yml")
+	err := errors.Join(
+		os.MkdirAll(roleDir, 0o700),
+		os.WriteFile(filepath.Join(roleDir, "role.go"), []byte("package db\n"), 0o600),
+		os.WriteFile(book, []byte("- {hosts: all, gather_facts: false, roles: [db]}\n"), 0o600),
+	)
+	if err != nil {
+		t.Fatal(err)
+	}
+	role := dsnRole{Path: filepath.Join(dir, "db.conf"), Password: sh.NewSecret(heldPassword), Fails: true}
+	o := runner.Options{GoRoles: map[string]func() recipes.Role{roleDir: func() recipes.Role { return &privateRole{role} }}}
+	_, err = runner.New(localInventory(t), o).Apply(t.Context(), playbook.Playbook{Files: []string{book}})
+	if err == nil || !strings.Contains(err.Error(), "dsn=app/(secret)") {
+		t.Error(err)
 	}
 }
 
