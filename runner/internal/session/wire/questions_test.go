@@ -60,12 +60,12 @@ ln -s plain link; ln -s nowhere dangling; ln -s loop loop; ln -s dir ours; ln -s
 		p := dir + "/" + name
 		if n := len(all); slices.Contains(usual, name) {
 			quick = append(quick, n, n+2)
-			if _, err := os.Readlink(p); err != nil { // only its probe decides whether an edit follows a link
-				quick = append(quick, n+1)
+			if _, err := os.Readlink(p); err != nil { // only the probe follows a link, for an edit or a default mode
+				quick = append(quick, n+1, n+3)
 			}
 		}
-		all = append(all, file.Content{Path: p, Body: "body\n"}, file.Line{Path: p, Line: "body"}, file.Link{Path: p, Target: "plain"},
-			file.Directory{Path: p}, file.Absent{Path: p})
+		all = append(all, file.Content{Path: p, Body: "body\n", Mode: 0o644}, file.Line{Path: p, Line: "body"}, file.Link{Path: p, Target: "plain"},
+			file.Content{Path: p, Body: "body\n"}, file.Directory{Path: p}, file.Absent{Path: p})
 	}
 	for _, p := range []string{dir + "/plain", dir + "/owned", dir + "/link", dir + "/no", "/no-such-file", "/proc/version", "/dev/null"} {
 		all = append(all, file.Attributes{Path: p, Owner: "daemon:daemon"}, file.Secret{Path: p, Body: sh.NewSecret("body\n"), Owner: "no-such-user:root"},
