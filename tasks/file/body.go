@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"path"
 	"strconv"
 	"strings"
 	"unicode/utf8"
 
+	"github.com/hrun-dev/hrun/internal/script/safelink"
 	"github.com/hrun-dev/hrun/internal/text/newfile"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/internal/mode"
@@ -76,15 +78,15 @@ func (b body) probe() sh.Script {
 		text = `if [ "$size" -le ` + readLimit + ` ]; then ` + readText + ` && { [ ${#text} != "$size" ] || printf %s "$text"; }
 elif [ "$size" -le ` + sh.Script(strconv.Itoa(shown)) + ` ] && [ "$(tr -d '\000' <"$p" | wc -c)" -eq "$size" ]; then cat "$p"; fi`
 	}
-	probe := b.umask() + look(b.path, b.owner, `h=$(`+hash(b.source, `"$p"`)+`) &&
+	var afterLink sh.Script
+	if b.mayOpenLink() {
+		afterLink = printLinkedMode
+	}
+	return b.umask() + lookFrom(safelink.Check(path.Dir(b.path)), b.path, b.owner, afterLink, `h=$(`+hash(b.source, `"$p"`)+`) &&
 case $h in
 `+sh.Script(b.source.digest())+`*) echo "${h%% *}" ;;
 *) echo "${h%% *} $size" && `+text+` ;;
 esac`, "")
-	if b.mayOpenLink() {
-		return sh.Lines(probe, printLinkedMode)
-	}
-	return probe
 }
 
 func (b body) plan(got string) (c tasks.Change, err error) {

@@ -50,7 +50,7 @@ func (d Directory) Probe() sh.Script {
 	if !d.makesParents() {
 		return d.body().umask() + lookThrough(d.Path, d.Owner, "")
 	}
-	return d.body().umask() + lookFrom(nearest()+follow(), d.Path, d.Owner, "", "")
+	return d.body().umask() + lookFrom(nearest()+follow(), d.Path, d.Owner, "", "", "")
 }
 
 func (d Directory) makesParents() bool { return d.Parents || d.ParentsAlike }

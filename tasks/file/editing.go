@@ -59,7 +59,7 @@ func (e editing) probe() sh.Script {
 			ofLink = printLinkOwner(e.path)
 		}
 	}
-	return ofLink + e.masks().umask() + lookFrom(first, e.path, e.owner, wholeText(), "")
+	return ofLink + e.masks().umask() + lookFrom(first, e.path, e.owner, "", wholeText(), "")
 }
 
 func (e editing) question() tasks.Question {

@@ -13,8 +13,8 @@ import (
 
 const linkedModeMark = "linked-mode "
 
-// printLinkedMode follows a [look], and prints the mode of the file that a link at $p leads to.
-const printLinkedMode sh.Script = `if [ -L "$p" ] && [ -f "$p" ]; then stat -L -c '` + linkedModeMark + `%a' "$p"; fi`
+// printLinkedMode continues a command, and prints the mode of the file that the link at $p leads to.
+const printLinkedMode sh.Script = ` && if [ -f "$p" ]; then stat -L -c '` + linkedModeMark + `%a' "$p"; fi`
 
 // mayOpenLink reports whether the body replaces a link with a file that others may get to read, although
 // the task names no mode.

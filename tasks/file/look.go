@@ -17,7 +17,7 @@ import (
 // Look returns a probe for the file type at a path; [Seen] parses its output.
 // It follows all links in the parent path, so it is only safe for tasks that
 // change nothing there.
-func Look(p string) sh.Script { return lookFrom("", p, "", "", "") }
+func Look(p string) sh.Script { return lookFrom("", p, "", "", "", "") }
 
 // Seen parses the output of [Look] into "absent", "file", "directory", "link
 // to" and a target, or another type as named by stat(1). A path whose parent is
@@ -49,13 +49,13 @@ func Seen(p, got string) (string, error) {
 // The probe fails if the path leads through an untrusted link; see
 // [safelink.Check].
 func look(p, wanted string, inFile, inDirectory sh.Script) sh.Script {
-	return lookFrom(safelink.Check(path.Dir(p)), p, wanted, inFile, inDirectory)
+	return lookFrom(safelink.Check(path.Dir(p)), p, wanted, "", inFile, inDirectory)
 }
 
 // lookThrough is like look, but treats a trusted link to a directory as that
 // directory, and prints its real path first.
 func lookThrough(p, wanted string, inDirectory sh.Script) sh.Script {
-	return lookFrom(safelink.Check(path.Dir(p))+follow(), p, wanted, "", inDirectory)
+	return lookFrom(safelink.Check(path.Dir(p))+follow(), p, wanted, "", "", inDirectory)
 }
 
 // follow resolves $p if it is a trusted link to a directory.
@@ -63,11 +63,11 @@ func follow() sh.Script {
 	return "if " + safelink.Followed(`"$p"`) + "; then p=$at; " + safelink.Tell + "; fi\n"
 }
 
-// lookFrom is look after a script that may change $p.
-func lookFrom(first sh.Script, p, wanted string, inFile, inDirectory sh.Script) sh.Script {
+// lookFrom is look after a script that may change $p. afterLink is appended to the command that describes a link.
+func lookFrom(first sh.Script, p, wanted string, afterLink, inFile, inDirectory sh.Script) sh.Script {
 	define, unknown := unknown(wanted)
 	return define + "p=" + sh.Word(p) + ` d=` + sh.Word(path.Dir(p)) + "\n" + first + `if [ -L "$p" ]; then
-	l=$(readlink "$p") && printf 'link %s\n' "$l"` + unknown + `
+	l=$(readlink "$p") && printf 'link %s\n' "$l"` + unknown + afterLink + `
 elif [ -f "$p" ]; then
 	` + stat("file", wanted, inFile) + `
 elif [ -d "$p" ]; then

@@ -19,7 +19,7 @@ type view struct {
 	parents bool        // a missing parent is not reported
 	deep    bool        // the output also depends on what is below the path
 	entries []string    // or only on these paths there
-	linked  bool        // the probe ends with [printLinkedMode]
+	linked  bool        // the probe has [printLinkedMode]
 
 	// more returns what the probe prints after the status of a file or directory. It may be nil.
 	more func(f effect.File, s effect.State) (string, error)

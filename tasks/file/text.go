@@ -35,7 +35,7 @@ func (x Text) Validate() error { return CheckPath(x.Path) }
 
 // Probe prints type, mode and owner, and the content of files up to 1 MiB.
 func (x Text) Probe() sh.Script {
-	return lookFrom(safelink.Check(path.Dir(x.Path))+followFile(), x.Path, "", wholeText(), "")
+	return lookFrom(safelink.Check(path.Dir(x.Path))+followFile(), x.Path, "", "", wholeText(), "")
 }
 
 // followFile resolves $p if it is a trusted link to a regular file.

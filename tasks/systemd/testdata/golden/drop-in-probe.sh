@@ -34,7 +34,7 @@ if [ -n "$q" ] && [ -e /etc/systemd/system/haproxy.service.d ]; then
 	way /etc/systemd/system/haproxy.service.d
 fi
 if [ -L "$p" ]; then
-	l=$(readlink "$p") && printf 'link %s\n' "$l"
+	l=$(readlink "$p") && printf 'link %s\n' "$l" && if [ -f "$p" ]; then stat -L -c 'linked-mode %a' "$p"; fi
 elif [ -f "$p" ]; then
 	size=$(stat -c 'file %a %u:%g %U:%G %s' "$p") && echo "${size% *}" && size=${size##* } &&
 h=$(sha256sum <"$p") &&
@@ -54,6 +54,5 @@ else
 	while [ ! -e "$d" ]; do d=${d%/*} d=${d:-/}; done
 	[ ! -d "$d" ] || [ -x "$d" ] || { printf 'cannot look into %s\n' "$d" >&2; exit 1; }
 	echo missing
-fi &&
-if [ -L "$p" ] && [ -f "$p" ]; then stat -L -c 'linked-mode %a' "$p"; fi
+fi
 }
