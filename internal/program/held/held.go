@@ -61,8 +61,8 @@ func (f *Finder) Exempt(text string) {
 
 // Search adds the secrets of a recipe or a role, except those that equal an exported string beside them.
 //
-// Other goroutines may be changing what its fields lead to. So it reads only values whose type can hold a
-// secret, nothing that a lock may guard, and no map behind an unexported field.
+// Other goroutines may be changing what its fields lead to, and roles may share large tables. So it reads only values
+// whose type shows a secret or a role, no map behind an unexported field, and beside a lock only an exported secret.
 func (f *Finder) Search(unit any) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -87,12 +87,14 @@ func (s *search) visit(part secret.Part) bool {
 	v := part.Value
 	at := position{v.Type(), !v.CanInterface()}
 	switch {
+	case part.In != nil && !isReadable(part.In, part.Field):
+		return false
 	case v.Kind() == reflect.String && part.In != nil && part.Field.IsExported():
 		s.plain[v.String()] = true
 		return false
-	case part.Field.Anonymous && v.Kind() == reflect.Struct && at.of != reflect.TypeFor[sh.Secret](): // its exported fields are promoted
-		return !isShared(at.of)
-	case part.Key || !s.mayHold(at) || part.In != nil && !isReadable(part.In, part.Field):
+	case isEmbedded(part.Field):
+		return !isOfRun(at.of)
+	case part.Key || !s.mayHold(at):
 		return false
 	case at.of == reflect.TypeFor[sh.Secret]():
 		s.secrets = append(s.secrets, Reveal(v))
@@ -130,7 +132,7 @@ func leadsToSecret(at position, seen map[position]bool) bool {
 	seen[at] = true
 	switch t := at.of; t.Kind() {
 	case reflect.Interface:
-		return !at.private || isUnit(t)
+		return isUnit(t)
 	case reflect.Map:
 		return !at.private && leadsToSecret(position{t.Elem(), false}, seen)
 	case reflect.Pointer, reflect.Slice, reflect.Array:
@@ -144,7 +146,8 @@ func leadsToSecret(at position, seen map[position]bool) bool {
 func hasFieldWithSecret(at position, seen map[position]bool) bool {
 	for field := range at.of.Fields() {
 		inner := position{field.Type, at.private || !isPublic(field)}
-		if isReadable(at.of, field) && leadsToSecret(inner, seen) {
+		promotes := isEmbedded(field) && !isOfRun(field.Type) && hasFieldWithSecret(inner, seen)
+		if isReadable(at.of, field) && (promotes || leadsToSecret(inner, seen)) {
 			return true
 		}
 	}
@@ -152,12 +155,18 @@ func hasFieldWithSecret(at position, seen map[position]bool) bool {
 }
 
 func isPublic(field reflect.StructField) bool {
-	return field.IsExported() || field.Anonymous && field.Type.Kind() == reflect.Struct
+	return field.IsExported() || isEmbedded(field)
+}
+
+// isEmbedded reports whether the exported fields of a field are promoted.
+func isEmbedded(field reflect.StructField) bool {
+	return field.Anonymous && field.Type.Kind() == reflect.Struct && field.Type != reflect.TypeFor[sh.Secret]()
 }
 
 // isReadable reports whether no lock of the struct is likely to guard the field.
 func isReadable(in reflect.Type, field reflect.StructField) bool {
-	return isPublic(field) || !usesLock(in)
+	isParameter := field.IsExported() && field.Type == reflect.TypeFor[sh.Secret]()
+	return isParameter || !usesLock(in) || isEmbedded(field) && usesLock(field.Type)
 }
 
 // usesLock reports whether a struct contains a lock, or refers to one.
@@ -173,9 +182,12 @@ func usesLock(t reflect.Type) bool {
 // isShared reports whether a struct is not the data of a recipe or a role, but a client, or a part of
 // the play or the inventory.
 func isShared(t reflect.Type) bool {
+	return isOfRun(t) || usesLock(t) && !isUnit(reflect.PointerTo(t))
+}
+
+func isOfRun(t reflect.Type) bool {
 	module := strings.TrimSuffix(reflect.TypeFor[sh.Secret]().PkgPath(), "tasks/sh")
-	ofRun := t.PkgPath() == module+"recipes" || t.PkgPath() == module+"inventory"
-	return (ofRun || usesLock(t)) && !isUnit(reflect.PointerTo(t))
+	return (t.PkgPath() == module+"recipes" || t.PkgPath() == module+"inventory") && !isUnit(reflect.PointerTo(t))
 }
 
 // isUnit reports whether a type has the method of a recipe or of a role.

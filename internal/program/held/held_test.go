@@ -22,6 +22,8 @@ type login struct {
 
 type role struct {
 	login
+	Keys   map[string]sh.Secret
+	Roles  map[string]recipes.Role
 	Data   map[string]any
 	Client *client
 
@@ -35,25 +37,27 @@ type role struct {
 
 func (*role) On(*recipes.Host) error { return nil }
 
-type lockedRole struct {
+type locked struct {
 	Password sh.Secret
+	Status   map[string]sh.Secret
 
 	mu    sync.Mutex
 	token sh.Secret
 }
+
+type lockedRole struct{ locked }
 
 func (*lockedRole) On(*recipes.Host) error { return nil }
 
 func TestSearch(t *testing.T) {
 	r := &role{
 		login:  login{"ann", sh.NewSecret("promoted")},
-		Data:   map[string]any{"key": sh.NewSecret("data")},
+		Keys:   map[string]sh.Secret{"key": sh.NewSecret("data")},
 		key:    sh.NewSecret("unexported"),
 		logins: []*login{nil, {"bob", sh.NewSecret("listed")}, {"admin", sh.NewSecret("admin")}, {"eve", sh.NewSecret("exempt")}},
-		inner:  &lockedRole{Password: sh.NewSecret("wrapped")},
+		inner:  &lockedRole{locked{Password: sh.NewSecret("wrapped")}},
 	}
-	r.Data["data"] = r.Data
-	r.Data["role"] = r
+	r.Roles = map[string]recipes.Role{"self": r}
 	f := held.Of(t.Context())
 	f.Exempt("exempt")
 	f.Search(r)
@@ -64,9 +68,9 @@ func TestSearch(t *testing.T) {
 }
 
 func TestSearchLeavesChangingDataAlone(t *testing.T) {
-	locked := &lockedRole{}
+	locked := &lockedRole{locked{Status: map[string]sh.Secret{}}}
 	state := &login{}
-	r := &role{Client: &client{mu: &sync.Mutex{}}, inner: locked, tokens: map[string]sh.Secret{}, counts: new([]int), state: state}
+	r := &role{Data: map[string]any{}, Client: &client{mu: &sync.Mutex{}}, inner: locked, tokens: map[string]sh.Secret{}, counts: new([]int), state: state}
 	change := func() {
 		s := sh.NewSecret("changing")
 		r.Client.mu.Lock()
@@ -74,8 +78,10 @@ func TestSearchLeavesChangingDataAlone(t *testing.T) {
 		r.Client.mu.Unlock()
 		locked.mu.Lock()
 		locked.token = s
+		locked.Status["a"] = s
 		locked.mu.Unlock()
 		r.tokens["a"] = s
+		r.Data["a"] = s
 		*r.counts = append(*r.counts, 1)
 		state.Password = s
 	}
