@@ -88,7 +88,7 @@ func (c *Client) request(ctx context.Context, dryRun bool) (*request, error) {
 	return q, nil
 }
 
-// isolated returns a view of the inventory that runs the commands of its values anew, and keeps their output to itself.
+// isolated returns a view of the inventory whose commands have their own output, which no other run supplies or expires.
 func isolated(inv *inventory.Inventory) *inventory.Inventory {
 	view := inv.For(inventory.Run{})
 	roster.Unwrap(view.Roster(inventory.Host{})).Resolver().Isolate()

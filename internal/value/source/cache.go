@@ -32,6 +32,7 @@ type answer struct {
 	value   string
 	err     error
 	lasting bool // outlives the run
+	ofRun   bool // an isolated resolver has left it in the shared table
 	aborted bool // the context of the run that read it has ended
 }
 
@@ -51,10 +52,36 @@ func (a *answer) passing() bool { return !a.lasting || a.err != nil }
 // Errors are not cached, except for a failed prompt, which would otherwise repeat for
 // each host.
 func (r *Resolver) once(key string, lasting bool, read func() (string, error)) (string, error) {
-	t := &r.table
-	if r.own != nil && !lasting {
-		t = r.own
+	if r.own == nil || lasting {
+		return r.onceIn(&r.table, key, lasting, read)
 	}
+	return r.onceIn(r.own, key, false, func() (string, error) { return r.agreeWithProgram(key, read) })
+}
+
+// agreeWithProgram keeps a run and its program on one value: the run takes what the program has read from the
+// inventory itself, and leaves its own answer there. It never takes that of another run, which may be outdated.
+func (t *table) agreeWithProgram(key string, read func() (string, error)) (string, error) {
+	t.mu.Lock()
+	a := t.answers[key]
+	t.mu.Unlock()
+	if a != nil && !a.ofRun && a.done() && a.err == nil {
+		return a.value, nil
+	}
+	value, err := read()
+	if err != nil {
+		return value, err
+	}
+	left := &answer{over: make(chan struct{}), value: value, ofRun: true}
+	close(left.over)
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if a := t.answers[key]; a == nil || a.ofRun {
+		t.answers[key] = left
+	}
+	return value, nil
+}
+
+func (r *Resolver) onceIn(t *table, key string, lasting bool, read func() (string, error)) (string, error) {
 	t.mu.Lock()
 	a, asked := t.answers[key]
 	if !asked {
@@ -71,7 +98,7 @@ func (r *Resolver) once(key string, lasting bool, read func() (string, error)) (
 			}
 		}
 		if a.aborted { // that is not this run's error
-			return r.once(key, lasting, read)
+			return r.onceIn(t, key, lasting, read)
 		}
 		return a.value, a.err
 	}
