@@ -13,9 +13,13 @@ import (
 //
 // It is not part of the survey, which comes before the tasks that may write or repair a drop-in.
 func (r rollout) findEnvironmentOverrides() sh.Script {
-	return "name=" + sh.Word(r.Name) + "\n" + r.listVariables() + `
-` + forEachDropIn(`[ -f "$f" ] || continue
-	{ cat "$f"; echo; } | sed -n -e 's/[[:space:]]*$//' -e "s/%[Np]/$name/g; s/%n/$name.service/g; s,%E,/etc,g" \
+	names := slices.Concat(slices.Sorted(maps.Keys(r.Environment)), slices.Sorted(maps.Keys(r.SecretEnvironment)))
+	if r.Release != "" || len(names) == 0 { // going back must work in an emergency
+		return ":"
+	}
+	return "name=" + sh.Word(r.Name) + "\n" + sh.Cmd("set", append([]string{"--"}, names...)...) + "\n" + forEachDropIn(`[ -f "$f" ] || continue
+	{ cat "$f"; printf '\n\n'; } | tr '\t' ' ' | sed -n -e '/^ *[#;]/d' -e :more -e '/\\$/{' -e N -e 's/\\\n/ /' -e 'b more' -e '}' \
+		-e 's/[[:space:]]*$//' -e "s/%[Np]/$name/g; s/%n/$name.service/g; s,%E,/etc,g" \
 		-e 's/^[[:space:]]*\([A-Za-z]*\)[[:space:]]*=/\1 /p' | while read -r setting value; do
 		case $setting:$value in
 		EnvironmentFile:) printf '%s\n' "$f has an empty EnvironmentFile=, which drops the release's environment and secrets" ;;
@@ -32,18 +36,6 @@ func (r rollout) findEnvironmentOverrides() sh.Script {
 			done ;;
 		esac
 	done`)
-}
-
-// listVariables sets "$@" to the names of the release's variables. Only the host knows those of an earlier one.
-func (r rollout) listVariables() sh.Script {
-	if r.Release == "" {
-		names := slices.Concat(slices.Sorted(maps.Keys(r.Environment)), slices.Sorted(maps.Keys(r.SecretEnvironment)))
-		return sh.Cmd("set", append([]string{"--"}, names...)...)
-	}
-	dir := r.dir(r.to.name)
-	return `set -- $(for f in ` + sh.Word(dir+environmentFile) + " " + sh.Word(dir+secretsFile) + `; do
-	[ ! -f "$f" ] || sed -n 's/^\([A-Za-z_][A-Za-z0-9_]*\)=".*/\1/p' "$f"
-done)`
 }
 
 // overriddenError has the lines of [rollout.findEnvironmentOverrides].

@@ -20,7 +20,6 @@ func TestDropInMustNotOverrideTheEnvironment(t *testing.T) {
 				"/etc/default/app": "B=1\n KEY = squid\n",
 				"/etc/a b.env":     "A=2",
 				"/opt/app/healthy": historyText([]string{earlier}),
-				"/opt/app/releases/" + earlier + secretsFile: `B="squid"` + "\n",
 			})(t, h.Root)
 			for _, c := range []struct{ lines, release, want string }{
 				{lines: "EnvironmentFile=/etc/adds\nEnvironmentFile=-/etc/none\n#EnvironmentFile=\nEnvironment=A=2\nUnsetEnvironment=AB"},
@@ -29,8 +28,9 @@ func TestDropInMustNotOverrideTheEnvironment(t *testing.T) {
 				{lines: "EnvironmentFile=%E/default/%N", want: "the release's KEY"},
 				{lines: "EnvironmentFile=/etc/a *.env", want: "a b.env, which overrides the release's A"},
 				{lines: `UnsetEnvironment=B "KEY"`, want: "unsets the release's KEY"},
-				{lines: "EnvironmentFile=/etc/adds", release: earlier, want: "the release's B"},
-				{lines: "UnsetEnvironment=A", release: earlier},
+				{lines: "UnsetEnvironment=B \\\n KEY", want: "unsets the release's KEY"},
+				{lines: "# a comment \\\nUnsetEnvironment=B\tKEY\\", want: "unsets the release's KEY"},
+				{lines: "EnvironmentFile=", release: earlier},
 			} {
 				taskstest.Files(map[string]string{"/etc/systemd/system/app.service.d/x.conf": "[Service]\n" + rooted.Replace(c.lines)})(t, h.Root)
 				g := tasksOf[guard](t, healthyOnes(earlier), app(func(s *Service) { s.Release = c.release }))[0]
@@ -43,5 +43,13 @@ func TestDropInMustNotOverrideTheEnvironment(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestDropInDoesNotStopTheEndOfAnUnfinishedRelease(t *testing.T) {
+	const override = "x.conf unsets the release's KEY"
+	c, err := guard{unfinished: true}.Plan("same\n" + override + "\n\x00")
+	if err != nil || !strings.Contains(c.Warning, override) {
+		t.Errorf("warning: %q, error: %v", c.Warning, err)
 	}
 }

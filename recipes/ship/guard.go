@@ -4,6 +4,7 @@ import (
 	"errors"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -21,6 +22,8 @@ type guard struct {
 	overrides sh.Script `definition:"-" digest:"-"`
 	added     added     `definition:"-" digest:"-"`
 
+	unfinished bool `definition:"-" digest:"-"` // see [state]
+
 	binary, directory string `definition:"-" digest:"-"` // on the control node
 }
 
@@ -31,7 +34,8 @@ func (r rollout) guard(history []string) guard {
 	if r.Release == "" {
 		test += " && d=" + sh.Word(r.dir(r.to.name)) + " && " + sh.Group(`[ ! -e "$d`+secretsFile+`" ] || `+r.hasSecrets())
 	}
-	g := guard{Service: r.Name, HistoryFile: r.historyFile(), ReleasesDir: r.releasesDir(), test: test, overrides: r.findEnvironmentOverrides(), added: r.added()}
+	g := guard{Service: r.Name, HistoryFile: r.historyFile(), ReleasesDir: r.releasesDir(), test: test}
+	g.overrides, g.added, g.unfinished = r.findEnvironmentOverrides(), r.added(), r.found.unfinished
 	if r.Release == "" {
 		g.binary, g.directory = r.Binary, r.Directory
 	}
@@ -58,10 +62,13 @@ func (g guard) Plan(got string) (tasks.Change, error) {
 	if !isSame {
 		return tasks.Change{}, &tasks.FinalError{Err: errors.New("another run has shipped a release since this one began; run it again")}
 	}
-	if overrides != "" {
-		return tasks.Change{}, &overriddenError{overrides}
+	switch {
+	case overrides == "":
+		return tasks.Change{Warning: g.added.warning(listing)}, nil
+	case g.unfinished: // a failure would leave the host with a release that nothing has checked
+		return tasks.Change{Warning: warning.IgnoredSetting.Labelf("%v; the next run will refuse that", &overriddenError{overrides})}, nil
 	}
-	return tasks.Change{Warning: g.added.warning(listing)}, nil
+	return tasks.Change{}, &overriddenError{overrides}
 }
 
 // Effects claims all releases, so that those which are kept are not leftovers.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -58,7 +59,7 @@ func (c contents) leaves(name string) bool {
 	return false
 }
 
-// linkTargets fails if the host lacks what an absolute link of a release leads to.
+// linkTargets warns if the host lacks what an absolute link of a release leads to. That may yet appear when the service starts.
 type linkTargets struct {
 	Service string
 	Links   []link
@@ -101,7 +102,7 @@ func (linkTargets) Plan(got string) (tasks.Change, error) {
 		return tasks.Change{}, nil
 	}
 	dangling := strings.ReplaceAll(strings.TrimSpace(got), "\n", ", ")
-	return tasks.Change{}, fmt.Errorf("the host lacks the target of %s; ship a copy or a relative link instead, or create the target in an earlier task", dangling)
+	return tasks.Change{Warning: warning.DanglingLink.Labelf("the host lacks the target of %s; to ship that too, replace the link with a copy", dangling)}, nil
 }
 
 func (t linkTargets) Effects(string) (e tasks.Effects) {

@@ -1,7 +1,6 @@
 package ship
 
 import (
-	"fmt"
 	"io/fs"
 	"strings"
 	"testing"
@@ -31,20 +30,20 @@ func TestRelativeLinkMustStayInside(t *testing.T) {
 	}
 }
 
-func TestAbsoluteLinkNeedsItsTargetOnTheHost(t *testing.T) {
+func TestAbsoluteLinkWithoutATargetGetsAWarning(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
 		t.Run(kind, func(t *testing.T) {
 			h := taskstest.NewHost(t, kind, nil)
 			target := h.Root + "/it's"
 			task := tasksOf[linkTargets](t, "", linking(t, target))[0]
-			_, err := h.Plan(task)
-			if !strings.Contains(fmt.Sprint(err), "lacks the target of lib/link -> "+target) {
-				t.Errorf("without the target: %v", err)
+			c, err := h.Plan(task)
+			if err != nil || !strings.Contains(c.Warning, "lacks the target of lib/link -> "+target) {
+				t.Errorf("without the target: %q, %v", c.Warning, err)
 			}
 			taskstest.Files(map[string]string{"/it's": ""})(t, h.Root)
-			_, err = h.Plan(task)
-			if err != nil {
-				t.Errorf("with the target: %v", err)
+			c, err = h.Plan(task)
+			if err != nil || c.Warning != "" {
+				t.Errorf("with the target: %q, %v", c.Warning, err)
 			}
 		})
 	}

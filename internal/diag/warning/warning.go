@@ -29,6 +29,7 @@ const (
 	CAExpiry             Name = "ca-expiry"
 	ClusterOverride      Name = "cluster-override"
 	CorosyncChange       Name = "corosync-change"
+	DanglingLink         Name = "dangling-link"
 	DatabaseEncoding     Name = "database-encoding"
 	DecimalMode          Name = "decimal-mode"
 	DefaultMode          Name = "default-mode"
@@ -121,7 +122,7 @@ const (
 // Names returns all names, sorted.
 func Names() []Name {
 	return []Name{
-		AfterVariable, AnsibleDifference, AnsibleVersion, BastionKey, BeyondPlan, BrokenInclude, CAExpiry, ClusterOverride, CorosyncChange, DatabaseEncoding, DecimalMode,
+		AfterVariable, AnsibleDifference, AnsibleVersion, BastionKey, BeyondPlan, BrokenInclude, CAExpiry, ClusterOverride, CorosyncChange, DanglingLink, DatabaseEncoding, DecimalMode,
 		DefaultMode, DefaultStatsPassword, DerivedDefault, DroppedScript, DuplicateKey, ExperimentalProvider, FactCache, FailedNotifier, FenceRace, FencingOff, FilePermissions,
 		FirewalldClients, FirewalldConflict, ForeignLink, FormerLogin, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, HAProxySharedPort, HostRecord,
 		IdleNotifier, IgnoredGoRole, IgnoredInventory, IgnoredPlugin, IgnoredSetting, InheritedPaid, InventoryProgram, IrreversibleChange,
