@@ -14,26 +14,19 @@ import (
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
-// functions returns the template functions, which the package documentation lists. The
-// value comes last, so that it can be piped in.
+// functions returns the template functions, apart from those of a [watch]. The package documentation
+// lists them. The value comes last, so that it can be piped in.
 func functions() template.FuncMap {
 	return template.FuncMap{
 		"default": orDefault,
 		"indent":  indent,
 		"nindent": func(width int, text string) string { return "\n" + indent(width, text) },
-		"join":    join,
-		"quote":   quote,
 		"replace": func(from, to, text string) string { return strings.ReplaceAll(text, from, to) },
 		"lower":   strings.ToLower,
 		"upper":   strings.ToUpper,
 		"trim":    strings.TrimSpace,
 		"toJson":  toJSON,
 		"toYaml":  toYAML,
-
-		// Those of text/template would print the address of an optional value.
-		"print":   func(values ...any) string { return fmt.Sprint(pointees(values)...) },
-		"println": func(values ...any) string { return fmt.Sprintln(pointees(values)...) },
-		"printf":  func(format string, values ...any) string { return fmt.Sprintf(format, operands(format, values)...) },
 	}
 }
 
@@ -44,11 +37,8 @@ func pointee(value any) any {
 		return value
 	}
 	v := reflect.ValueOf(value)
-	if v.Kind() != reflect.Pointer {
+	if v.Kind() != reflect.Pointer || v.IsNil() {
 		return value
-	}
-	if v.IsNil() { // %d would print it as 0
-		return nil
 	}
 	switch v.Elem().Kind() {
 	case reflect.Struct, reflect.Array, reflect.Slice, reflect.Map:

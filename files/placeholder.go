@@ -15,7 +15,7 @@ import (
 )
 
 // Neither a secret nor nil prints its value. The text that takes its place may also be ordinary data, so a template
-// whose output has such a text is executed again, with a test in every action.
+// that has printed such a text, or has formatted nil, is executed again, with a test in every action.
 
 // What fmt and text/template print for nil.
 const (
@@ -45,12 +45,11 @@ func hasPlaceholder(text string) bool {
 // findPlaceholder returns a [TemplateError] for the action that has printed a placeholder, or
 // nil if that came from elsewhere. It rewrites t, which must not be reused.
 func findPlaceholder(t *template.Template, name string, data any) error {
-	const test = "_printable"
-	var w watch
-	t.Funcs(w.functions()).Funcs(template.FuncMap{test: w.printable})
+	w := watch{refusesSecrets: true}
+	t.Funcs(w.functions()).Funcs(template.FuncMap{beginFunction: w.begin, testFunction: w.printable})
 	for _, part := range t.Templates() {
 		if part.Tree != nil {
-			pipe(part.Tree, part.Root, test)
+			addTests(part.Tree, part.Root)
 		}
 	}
 	err := t.Execute(io.Discard, data)
@@ -63,45 +62,77 @@ func findPlaceholder(t *template.Template, name string, data any) error {
 	return e
 }
 
-// watch follows the values of one execution.
+// watch has the functions that turn a value into text, and follows them in one execution. A nil one follows nothing.
 type watch struct {
-	formattedNil bool // no error by itself, since a template may only compare the result
+	refusesSecrets bool
+	fromNil        []string // no error by themselves, since a template may only compare them
 }
 
-// functions returns those that turn a value into text.
 func (w *watch) functions() template.FuncMap {
-	note := func(values []any) { w.formattedNil = w.formattedNil || slices.ContainsFunc(values, printsNil) }
-	text := func(printed string, values []any) (string, error) {
-		note(values)
-		return formatted(printed, values)
+	formatting := func(format func(...any) string) func(...any) (string, error) {
+		return func(values ...any) (string, error) { return w.made(format(pointees(values)...), values) }
 	}
+	// Unlike those of text/template, these do not print the address of an optional value.
 	return template.FuncMap{
 		"printf": func(format string, values ...any) (string, error) {
-			return text(fmt.Sprintf(format, operands(format, values)...), values)
+			return w.made(fmt.Sprintf(format, operands(format, values)...), values)
 		},
-		"print":   func(values ...any) (string, error) { return text(fmt.Sprint(pointees(values)...), values) },
-		"println": func(values ...any) (string, error) { return text(fmt.Sprintln(pointees(values)...), values) },
-		"html":    func(values ...any) (string, error) { return text(template.HTMLEscaper(values...), values) },
-		"js":      func(values ...any) (string, error) { return text(template.JSEscaper(values...), values) },
+		"print":   formatting(fmt.Sprint),
+		"println": formatting(fmt.Sprintln),
+		"html":    formatting(template.HTMLEscaper),
+		"js":      formatting(template.JSEscaper),
+		"urlquery": func(values ...any) (string, error) {
+			if slices.ContainsFunc(values, hides) { // the output would not show its mask
+				return "", &placeholderError{problem: isSecret}
+			}
+			return w.made(template.URLQueryEscaper(values...), values)
+		},
 		"quote": func(value any) (string, error) {
-			note([]any{value})
-			return quote(value)
+			text, err := quote(value)
+			w.note(text, []any{value})
+			return text, err
 		},
 		"join": func(separator string, list any) (string, error) {
-			items, _ := itemsOf(list) // join returns the error
-			note(items)
-			return join(separator, list)
+			text, err := join(separator, list)
+			items, _ := itemsOf(list) // join has the error
+			w.note(text, items)
+			return text, err
 		},
 	}
+}
+
+// made returns a text that a function has made from some values.
+func (w *watch) made(text string, values []any) (string, error) {
+	w.note(text, values)
+	if w != nil && w.refusesSecrets {
+		return formatted(text, values)
+	}
+	return text, nil
+}
+
+func (w *watch) note(text string, values []any) {
+	if w != nil && text != "" && slices.ContainsFunc(values, printsNil) {
+		w.fromNil = append(w.fromNil, text)
+	}
+}
+
+// begin precedes each action that prints something.
+func (w *watch) begin() string {
+	w.fromNil = nil
+	return ""
 }
 
 // printable returns the value of an action, or an error if that prints a placeholder.
 func (w *watch) printable(action string, value any) (any, error) {
-	text, isText := value.(string)
+	text, _ := value.(string)
+	text = strings.ToLower(text)
+	isPrinted := func(made string) bool {
+		return strings.Contains(text, strings.ToLower(made)) || strings.Contains(text, nilText)
+	}
 	switch {
 	case hides(value):
 		return nil, &placeholderError{isSecret, action}
-	case printsNil(value), isText && w.formattedNil && strings.Contains(strings.ToLower(text), nilText):
+	case printsNil(value), slices.ContainsFunc(w.fromNil, isPrinted):
 		return nil, &placeholderError{isNil, action}
 	}
 	return value, nil
@@ -110,8 +141,8 @@ func (w *watch) printable(action string, value any) (any, error) {
 // printsNil is false for a type that prints its nil in another way, such as an empty list.
 func printsNil(value any) bool {
 	v := reflect.ValueOf(pointee(value))
-	canBeNil := v.Kind() == reflect.Pointer || v.Kind() == reflect.Slice || v.Kind() == reflect.Map
-	return !v.IsValid() || canBeNil && v.IsNil() && fmt.Sprint(v.Interface()) == nilText
+	isEmpty := v.Kind() == reflect.Pointer && v.IsNil() || v.Kind() == reflect.Slice && v.Len() == 0
+	return !v.IsValid() || isEmpty && fmt.Sprint(v.Interface()) == nilText
 }
 
 // formatted returns text, or an error if it contains a masked secret from
@@ -131,37 +162,51 @@ func hides(value any) bool {
 	return strings.Contains(fmt.Sprint(value), secret.Placeholder) && (v.Kind() != reflect.String || !strings.Contains(v.String(), secret.Placeholder))
 }
 
-// pipe rewrites every action under node to call function with the action's
-// source text and its value.
-func pipe(tree *parse.Tree, node parse.Node, function string) {
-	branch := func(b parse.BranchNode) {
-		pipe(tree, b.List, function)
-		pipe(tree, b.ElseList, function)
+// The names of [watch.begin] and [watch.printable] in a template.
+const (
+	beginFunction = "_begin"
+	testFunction  = "_printable"
+)
+
+// addTests rewrites the actions in a list that print something, at any depth. The list may be nil.
+func addTests(tree *parse.Tree, list *parse.ListNode) {
+	if list == nil {
+		return
 	}
-	switch n := node.(type) {
-	case *parse.ListNode:
-		if n == nil {
-			return
-		}
-		for _, child := range n.Nodes {
-			pipe(tree, child, function)
-		}
-	case *parse.IfNode:
-		branch(n.BranchNode)
-	case *parse.RangeNode:
-		branch(n.BranchNode)
-	case *parse.WithNode:
-		branch(n.BranchNode)
-	case *parse.ActionNode:
-		if len(n.Pipe.Decl) > 0 {
-			return // it prints nothing
-		}
-		at := n.Pipe.Cmds[0].Args[0].Position()
-		n.Pipe.Cmds = append(n.Pipe.Cmds, &parse.CommandNode{NodeType: parse.NodeCommand, Pos: at, Args: []parse.Node{
-			parse.NewIdentifier(function).SetTree(tree).SetPos(at),
-			&parse.StringNode{NodeType: parse.NodeString, Pos: at, Text: n.Pipe.String()},
-		}})
+	inBranches := func(b parse.BranchNode) {
+		addTests(tree, b.List)
+		addTests(tree, b.ElseList)
 	}
+	var nodes []parse.Node
+	for _, node := range list.Nodes {
+		switch n := node.(type) {
+		case *parse.IfNode:
+			inBranches(n.BranchNode)
+		case *parse.RangeNode:
+			inBranches(n.BranchNode)
+		case *parse.WithNode:
+			inBranches(n.BranchNode)
+		case *parse.ActionNode:
+			if len(n.Pipe.Decl) == 0 {
+				nodes = append(nodes, addTest(tree, n))
+			}
+		}
+		nodes = append(nodes, node)
+	}
+	list.Nodes = nodes
+}
+
+// addTest pipes an action through the test, and returns the action that has to precede it.
+func addTest(tree *parse.Tree, n *parse.ActionNode) (begin *parse.ActionNode) {
+	at := n.Pipe.Cmds[0].Args[0].Position()
+	call := func(function string, args ...parse.Node) *parse.CommandNode {
+		name := parse.NewIdentifier(function).SetTree(tree).SetPos(at)
+		return &parse.CommandNode{NodeType: parse.NodeCommand, Pos: at, Args: append([]parse.Node{name}, args...)}
+	}
+	source := &parse.StringNode{NodeType: parse.NodeString, Pos: at, Text: n.Pipe.String()}
+	n.Pipe.Cmds = append(n.Pipe.Cmds, call(testFunction, source))
+	pipe := &parse.PipeNode{NodeType: parse.NodePipe, Pos: at, Cmds: []*parse.CommandNode{call(beginFunction)}}
+	return &parse.ActionNode{NodeType: parse.NodeAction, Pos: at, Pipe: pipe}
 }
 
 // noSecret returns an error if encoding the value would write a secret's mask.

@@ -29,6 +29,7 @@ func TestTemplateThatPrintsSecretIsRefused(t *testing.T) {
 		"user={{.User}}\npassword={{$.Password}}\n":                          {File: "app.conf", Line: 2, Column: 13, At: "$.Password"},
 		`{{printf "%s" .Password}}`:                                          {File: "app.conf", Line: 1, Column: 3, At: `printf "%s" .Password`},
 		`{{.Password | printf "%q"}}`:                                        {File: "app.conf", Line: 1, Column: 15, At: `printf "%q"`},
+		"{{urlquery .Password}}":                                             {File: "app.conf", Line: 1, Column: 3, At: "urlquery .Password"},
 		"{{.Pointer}}":                                                       {File: "app.conf", Line: 1, Column: 3, At: ".Pointer"},
 		"{{if .User}}{{range .All}}{{html .}}{{end}}{{end}}":                 {File: "app.conf", Line: 1, Column: 29, At: "html ."},
 		"{{if not .User}}a{{else}}{{with .All}}{{.}}{{end}}{{end}}":          {File: "app.conf", Line: 1, Column: 41, At: "."},
@@ -65,14 +66,14 @@ func (*optional) String() string { return "" }
 func TestTemplateThatPrintsNilIsRefused(t *testing.T) {
 	data := map[string]any{
 		"Port": (*int)(nil), "Null": nil, "Map": map[string]any{}, "Mixed": []any{"a", nil}, "IP": net.ParseIP("no address"),
-		"URL": (*url.URL)(nil), "Optional": (*optional)(nil), "List": []string(nil), "Text": "<nil>",
+		"URL": (*url.URL)(nil), "Optional": (*optional)(nil), "List": []string(nil), "Text": "<nil>", "NoIP": net.IP{},
 	}
 	render := func(body string) (string, error) {
-		return RenderFS(fstest.MapFS{"app.conf": {Data: []byte("# <nil>\n" + body)}}, "app.conf", data)
+		return RenderFS(fstest.MapFS{"app.conf": {Data: []byte("#\n" + body)}}, "app.conf", data)
 	}
 	for _, action := range []string{
 		".Port", ".Null", ".IP", ".URL", `index .Map "missing"`, `printf "%d" .Port`, `printf "%s" .Null`, "print .Port",
-		".Port | quote | upper", `join "," .Mixed`,
+		"html .Null", ".Port | js", "urlquery .Port", ".NoIP", ".Port | quote | upper", `join "," .Mixed`,
 	} {
 		text, err := render("port={{" + action + "}}")
 		got, ok := errors.AsType[*TemplateError](err)
@@ -81,12 +82,14 @@ func TestTemplateThatPrintsNilIsRefused(t *testing.T) {
 		}
 	}
 	for body, want := range map[string]string{
-		`{{with .Port}}{{.}}{{end}}{{.Null | default 80}}`:  "80",
-		`{{.Optional}}{{.List}} {{.Text}} {{toJson .Port}}`: "[] <nil> null",
-		`{{if eq (printf "%v" .Port) "<nil>"}}unset{{end}}`: "unset",
+		`{{with .Port}}{{.}}{{end}}{{.Null | default 80}}`:      "80",
+		`{{.Optional}}{{.List}} {{.Text}} {{toJson .Port}}`:     "[] <nil> null",
+		`{{if eq (print .Port) "<nil>"}}unset{{end}} {{.Text}}`: "unset <nil>",
+		`{{if eq (printf "%d" .Port) "0"}}80{{end}}`:            "80",
+		`{{print .Port | replace "<nil>" "80"}}`:                "80",
 	} {
 		text, err := render(body)
-		if err != nil || text != "# <nil>\n"+want {
+		if err != nil || text != "#\n"+want {
 			t.Errorf("%s: rendered %q, %v", body, text, err)
 		}
 	}

@@ -22,7 +22,8 @@
 //
 // A pointer is an optional value, and functions use what it points to. It is an
 // error to print nil, which text/template would write as "<nil>" or "<no value>".
-// Guard such a value with if, with or default.
+// Guard such a value with if, with or default. A list, a map or a struct that is
+// printed as a whole may still show nil within it.
 package files
 
 import (
@@ -57,7 +58,7 @@ var builtIn = sync.OnceValue(func() map[string]func() (*template.Template, error
 	all := map[string]func() (*template.Template, error){}
 	names, _ := fs.Glob(embedded, "*.tmpl") // the pattern is valid
 	for _, name := range names {
-		all[name] = sync.OnceValues(func() (*template.Template, error) { return parseFiles(embedded.ReadFile, name, nil) })
+		all[name] = sync.OnceValues(func() (*template.Template, error) { return parseFiles(embedded.ReadFile, name, nil, nil) })
 	}
 	return all
 })
@@ -89,8 +90,8 @@ func Text(name string) (string, error) {
 	return string(body), nil
 }
 
-func parseFiles(read func(string) ([]byte, error), name string, parts []string) (*template.Template, error) {
-	t := template.New(name).Option("missingkey=error").Funcs(functions())
+func parseFiles(read func(string) ([]byte, error), name string, parts []string, w *watch) (*template.Template, error) {
+	t := template.New(name).Option("missingkey=error").Funcs(functions()).Funcs(w.functions())
 	for i, file := range append([]string{name}, parts...) {
 		source, err := read(file)
 		if err != nil {
@@ -108,7 +109,8 @@ func parseFiles(read func(string) ([]byte, error), name string, parts []string) 
 }
 
 func render(read func(string) ([]byte, error), name string, data any, parts []string) (string, error) {
-	t, err := parseFiles(read, name, parts)
+	var w watch
+	t, err := parseFiles(read, name, parts, &w)
 	if err != nil {
 		return "", err
 	}
@@ -116,7 +118,7 @@ func render(read func(string) ([]byte, error), name string, data any, parts []st
 	if err := t.Execute(&b, data); err != nil {
 		return "", templateError(name, err)
 	}
-	if hasPlaceholder(b.String()) {
+	if hasPlaceholder(b.String()) || len(w.fromNil) > 0 {
 		if err := findPlaceholder(t, name, data); err != nil {
 			return "", err
 		}
