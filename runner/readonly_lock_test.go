@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -117,17 +118,7 @@ func TestWorkGoesByTheFactsUnderTheLock(t *testing.T) {
 				}))
 				return nil
 			}
-			waits, ended := make(chan struct{}), make(chan error)
-			l.while("a", func() {
-				go func() {
-					opts := runner.Options{LockWait: 10 * time.Minute, Reporter: report.Func(once(says("held by "), func() { close(waits) }))}
-					_, err := l.apply(t.Context(), opts, addBob)
-					ended <- err
-				}()
-				<-waits
-				l.write("a", "members", "root+alice")
-			})
-			err := <-ended
+			err := l.afterWaiting(addBob, func() { l.write("a", "members", "root+alice") })
 			if got := l.read("a", "members") + l.read("a", "log"); err != nil || got != "root+alice+bob\nadded\n" {
 				t.Errorf("got %q: %v", got, err)
 			}
@@ -144,4 +135,91 @@ type calling struct {
 func (c calling) Plan(got string) (tasks.Change, error) {
 	c.call()
 	return c.cell.Plan(got)
+}
+
+// afterWaiting applies a recipe while another run has the lock of a, and calls change once it waits.
+func (l *lab) afterWaiting(r recipe, change func()) error {
+	waits, ended := make(chan struct{}), make(chan struct{})
+	var err error
+	l.while("a", func() {
+		go func() {
+			defer close(ended)
+			opts := runner.Options{LockWait: 10 * time.Minute, Reporter: report.Func(once(says("held by "), func() { close(waits) }))}
+			_, err = l.apply(l.t.Context(), opts, r)
+		}()
+		select {
+		case <-waits:
+			change()
+		case <-ended:
+			l.t.Errorf("the run has not waited: %v", err)
+		}
+	})
+	<-ended
+	return err
+}
+
+func TestFactsAreReadOnceWithoutAnotherRun(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a")
+	logging := func(name string) sh.Script { return sh.Cmd("echo", name) + " >>" + sh.Word(l.path("a", "log")) }
+	_, err := l.apply(t.Context(), runner.Options{}, func(p *recipes.Play) error {
+		_, known := p.Fact(l.host[0], "one", logging("one"))
+		if known {
+			p.Stage("work", l.host, asRole(func(h *recipes.Host) {
+				h.Fact("two", logging("two"))
+				h.Do(l.word("a", "x", "1"))
+			}))
+		}
+		return nil
+	})
+	if got := l.read("a", "log"); err != nil || got != "one\ntwo\n" {
+		t.Errorf("asked for %q: %v", got, err)
+	}
+}
+
+func TestNoHostGoesByAFactThatCannotBeReadAgain(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a", "b")
+	l.write("a", "leader", "old")
+	err := l.afterWaiting(func(p *recipes.Play) error {
+		leader, known := p.Fact(l.host[0], "leader", sh.Cmd("cat", l.path("a", "leader")))
+		if known {
+			p.Stage("follow", l.host, asRole(func(h *recipes.Host) { h.Do(l.word(h.Name, "follows", leader)) }))
+		}
+		return nil
+	}, func() { l.remove("a", "leader") })
+	if got := l.read("b", "follows"); err == nil || got == "old\n" {
+		t.Errorf("b follows %q: %v", got, err)
+	}
+}
+
+func TestFactsAreReadAgainInTheirAccounts(t *testing.T) {
+	t.Parallel()
+	testenv.NeedRoot(t)
+	l := newLab(t, "a", "b")
+	for _, dir := range []string{filepath.Dir(l.dir), l.dir, l.path("b", "")} {
+		err := os.Chmod(dir, 0o777)
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	l.host[1].Connection.Become.User = "nobody"
+	l.write("b", "version", "1")
+	probe := "printf %s $(id -un) $(" + sh.Cmd("cat", l.path("b", "version")) + ")"
+	var seen [2]string
+	err := l.afterWaiting(func(p *recipes.Play) error {
+		var known bool
+		seen[0], known = p.Fact(l.host[1], "login", probe)
+		if known {
+			p.Stage("first", l.host[:1], asRole(func(h *recipes.Host) { h.Do(l.word("a", "x", "1")) }))
+			p.Stage("second", l.host[1:], asRole(func(h *recipes.Host) {
+				h.Become()
+				seen[1], _ = h.Fact("other", probe)
+			}))
+		}
+		return nil
+	}, func() { l.write("b", "version", "2") })
+	if err != nil || seen != [2]string{"root2", "nobody2"} {
+		t.Errorf("got %q: %v", seen, err)
+	}
 }

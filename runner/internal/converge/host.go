@@ -50,6 +50,8 @@ type Host struct {
 	recipeAccount *inventory.Host  // what [Host.restoreAccount] returns to; nil unless a flow has run since
 	refused       []inventory.Host // the accounts that it could not become; see [Host.refuses]
 
+	factAccounts map[string]*inventory.Host // in which each fact was last asked for, by name
+
 	// Written around each round trip:
 	seen       observations
 	handlers   pendingHandlers

@@ -3,6 +3,7 @@ package converge
 import (
 	"cmp"
 	"context"
+	"maps"
 	"path"
 	"slices"
 	"time"
@@ -27,6 +28,10 @@ func (h *Host) Gather(ctx context.Context, needs []recipes.Need, independent boo
 	}
 	if i := slices.IndexFunc(needs, func(n recipes.Need) bool { return n.Host.Connection.Become.Enabled }); i >= 0 {
 		h.restoreLogin(needs[i].Host)
+	}
+	account := new(h.inventory)
+	for _, n := range needs {
+		set(&h.factAccounts, n.Name, account)
 	}
 	h.relyOnFacts()
 	h.events.Progress(factStage, h.Name, "gathering facts", "")
@@ -56,6 +61,24 @@ func (h *Host) Gather(ctx context.Context, needs []recipes.Need, independent boo
 		h.Fail(ctx, factStage, err)
 	}
 	return facts
+}
+
+// GatherAgain is like [Host.Gather], but asks for each fact in the account that has answered it before.
+func (h *Host) GatherAgain(ctx context.Context, needs []recipes.Need) map[string]string {
+	present := h.inventory
+	defer h.redirect(present)
+	answers := map[string]string{}
+	for len(needs) > 0 {
+		account := h.factAccounts[needs[0].Name]
+		end := 1
+		for end < len(needs) && h.factAccounts[needs[end].Name] == account {
+			end++
+		}
+		h.redirect(*cmp.Or(account, &present))
+		maps.Copy(answers, h.Gather(ctx, needs[:end], false)[h.Name])
+		needs = needs[end:]
+	}
+	return answers
 }
 
 func factScripts(cfg Config, needs []recipes.Need) []session.Script {

@@ -111,7 +111,7 @@ func (b *builder) guarded(build func()) {
 // that need facts of hosts that have yet to be created, or results of earlier stages.
 func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err error) {
 	if b.run.fleet.Changed() { // a fact shows the state before the run's own changes
-		b.gathered = gathered{}
+		b.gathered.needs = nil
 	}
 	b.observed.due = len(b.done) > 0 // the job has observed a build without facts
 	play, err := b.play(ctx)
@@ -332,10 +332,10 @@ func (b *builder) play(ctx context.Context) (*recipes.Play, error) {
 		case round == maxRounds:
 			return nil, fmt.Errorf("after %d rounds: %w", maxRounds, &recipes.NeedsError{Needs: needs})
 		}
-		preferLock := b.prepareHosts(ctx, play, needs)
+		b.prepareHosts(ctx, play, needs)
 		needs = b.obtainable(play)
 		b.run.gather(ctx, needs, b.facts, false, nil)
-		b.gathered.add(needs, preferLock)
+		b.gathered.needs = append(b.gathered.needs, needs...)
 		b.observed.due = true
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
@@ -353,8 +353,8 @@ func (b *builder) obtainable(play *recipes.Play) []recipes.Need {
 }
 
 // prepareHosts treats hosts that are asked for facts as their first stage would, and
-// finds those that a stage has to create first. It returns the hosts that will try to take their lock.
-func (b *builder) prepareHosts(ctx context.Context, play *recipes.Play, needs []recipes.Need) (preferLock []*converge.Host) {
+// finds those that a stage has to create first.
+func (b *builder) prepareHosts(ctx context.Context, play *recipes.Play, needs []recipes.Need) {
 	policy, creator, changes := map[string]recipes.Unreachable{}, map[string]string{}, false
 	for i, s := range slices.Backward(play.Stages) {
 		changes = changes || !s.ReadOnly()
@@ -370,11 +370,7 @@ func (b *builder) prepareHosts(ctx context.Context, play *recipes.Play, needs []
 	hosts, _ := b.run.byHost(needs)
 	for _, h := range hosts {
 		h.Enter(policy[h.Name], nil)
-		take := changes && !b.run.fleet.Check() && b.run.fleet.Selected(h.Name)
-		h.Lock.Prefer(take)
-		if take {
-			preferLock = append(preferLock, h)
-		}
+		h.Lock.Prefer(changes && b.run.fleet.Selected(h.Name))
 	}
 	hosts = slices.DeleteFunc(hosts, func(h *converge.Host) bool { _, ok := creator[h.Name]; return !ok })
 	var silent converge.Results[bool]
@@ -384,7 +380,6 @@ func (b *builder) prepareHosts(ctx context.Context, play *recipes.Play, needs []
 			b.awaited[h.Name] = creator[h.Name]
 		}
 	}
-	return slices.DeleteFunc(preferLock, silent.Of)
 }
 
 // missing returns an error if the whole play depends on facts that cannot be had. If

@@ -3,34 +3,27 @@ package engine
 import (
 	"context"
 	"errors"
-	"slices"
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
 )
 
 // Which locks a run needs depends on its play, and so on facts. A host is therefore asked for those even if another
-// run has its lock, and that run may change them.
-//
-// Invariant: if the run has met another, its stages are built from facts that it has read with all their locks.
+// run has its lock, and that run may change them. So a run that has found a lock held asks again once it has them all.
 
-// gathered is what the run has asked its hosts since it has last changed one.
+// gathered is what the run has asked its hosts.
 type gathered struct {
-	needs    []recipes.Need
-	unlocked bool // a host has answered without the lock that it has tried to take
+	needs    []recipes.Need // since it has last changed one
+	refusals int            // those of [converge.Fleet.Refusals] that it has made up for
 }
 
-func (g *gathered) add(needs []recipes.Need, preferLock []*converge.Host) {
-	g.needs = append(g.needs, needs...)
-	g.unlocked = g.unlocked || slices.ContainsFunc(preferLock, func(h *converge.Host) bool { return !h.Failed() && !h.Lock.Held() })
-}
-
-var errFactsChanged = errors.New("the facts of the hosts have changed while another run had their locks, and a distributed run cannot replace its stages; run it again")
+var errFactsChanged = errors.New("the facts of the hosts have changed while this run waited for their locks, and a distributed run cannot replace its stages; run it again")
 
 // afterLocks implements [schedule.Scheduler.Locked].
 func (b *builder) afterLocks(ctx context.Context, waited bool) bool {
-	metOtherRun := waited || b.gathered.unlocked
-	b.gathered.unlocked = false
+	refusals := b.run.fleet.Refusals()
+	metOtherRun := waited || refusals > b.gathered.refusals
+	b.gathered.refusals = refusals
 	if !metOtherRun || !b.refreshFacts(ctx) {
 		return true
 	}
@@ -44,15 +37,20 @@ func (b *builder) afterLocks(ctx context.Context, waited bool) bool {
 	return false
 }
 
-// refreshFacts asks the hosts again, and reports whether an answer is new.
+// refreshFacts asks the hosts again, and reports whether a fact has another answer, or none.
 func (b *builder) refreshFacts(ctx context.Context) (changed bool) {
-	now := recipes.Facts{}
-	b.run.gather(ctx, b.gathered.needs, now, false, nil)
-	for host, facts := range now {
-		for name, printed := range facts {
-			before, _ := b.facts.Fact(host, name)
-			changed = changed || printed != before
-			b.facts.Add(host, name, printed)
+	var answers converge.Results[map[string]string]
+	hosts, of := b.run.byHost(b.gathered.needs)
+	b.run.fleet.Each(converge.Forks, hosts, func(h *converge.Host) { answers.Set(h, h.GatherAgain(ctx, of[h])) })
+	for _, h := range hosts {
+		for _, n := range of[h] {
+			before, wasKnown := b.facts.Fact(h.Name, n.Name)
+			now, isKnown := answers.Of(h)[n.Name]
+			changed = changed || now != before || isKnown != wasKnown
+			delete(b.facts[h.Name], n.Name)
+			if isKnown {
+				b.facts.Add(h.Name, n.Name, now)
+			}
 		}
 	}
 	return changed

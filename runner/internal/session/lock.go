@@ -26,6 +26,7 @@ type lockState struct {
 	id      string   // see [Status.LockID]
 	evict   string   // a dead run whose shells the next shell kills
 	evicted []string // each run is tried once
+	refused int      // see [Status.Refusals]
 	turn    turn
 	spare   bool // see [wire.Options.Spare]
 
@@ -85,6 +86,7 @@ func (s *Session) canRetry(err error) bool {
 	}
 	if l.want.Optional {
 		l.want = Lock{Scope: l.want.Scope}
+		l.refused++
 		return true
 	}
 	for _, run := range e.Runs {
