@@ -269,6 +269,34 @@ func TestConsentIsAskedForWorkThatTheCheckHasMissed(t *testing.T) {
 	}
 }
 
+func TestLateConsentCoversStagesThatShareANameOrAText(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a", "b")
+	l.write("a", "retire", `touch "$0.old"`)
+	no := errors.New("no")
+	var asked []string
+	confirm := func(_ context.Context, losses []string) error { asked = append(asked, losses...); return no }
+	_, err := l.client(runner.Options{Confirm: confirm}).Apply(t.Context(), recipe(func(p *recipes.Play) error {
+		wipe := func(stage, name, loss string) {
+			p.Stage(stage, l.host[:1], asRole(func(h *recipes.Host) { h.Do(file.Absent{Path: l.path("a", name)}) })).Confirm = loss
+		}
+		wipe("idle", "none", "deletes data")
+		wipe("wipe", "cache", "deletes the cache")
+		var retire recipes.Step
+		p.Stage("retire", l.host[:1], asRole(func(h *recipes.Host) {
+			retire = h.Task(command.Run{Name: "retire", Script: sh.Cmd("sh", l.path("a", "retire"))})
+		}))
+		if _, known := p.Result(retire); known {
+			wipe("wipe", "retire.old", "deletes data")
+			p.Stage("forget", l.host[1:], asRole(func(h *recipes.Host) { h.Do(l.word("b", "forgotten", "yes")) }))
+		}
+		return nil
+	}))
+	if !errors.Is(err, no) || !slices.Contains(asked, "deletes data") || l.read("a", "retire.old") != "" || l.read("b", "forgotten") == "yes\n" {
+		t.Errorf("asked %q, and b has %q: %v", asked, l.read("b", "forgotten"), err)
+	}
+}
+
 // A plan is applied with the facts that it was verified with. Those of a host that the
 // play creates are learned later.
 func TestClientAppliesAPlanWithItsFacts(t *testing.T) {

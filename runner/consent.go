@@ -3,7 +3,6 @@ package runner
 import (
 	"context"
 	"errors"
-	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -147,8 +146,8 @@ func (j *Job) precheckAs(ctx context.Context, pass jobPass, out report.Reporter)
 
 // reviewed is what the check before a run has found of the stages that need consent.
 type reviewed struct {
-	losses []string          // of all of them
-	idle   map[string]string // by stage, those that nobody was asked about, since the check has found no work
+	losses []string // of all of them
+	idle   []string // those that nobody was asked about, since the check has found no work
 }
 
 // review makes a check, and gets consent to what would be destroyed.
@@ -168,79 +167,72 @@ func (j *Job) review(ctx context.Context, out report.Reporter, check func() chec
 	}
 	asked := j.losses(func(s *recipes.Stage) bool {
 		return slices.ContainsFunc(found.tasks, func(t plan.Task) bool {
-			return t.Result != report.OK && mayBeStage(t.Stage, s.Name) || j.mayAddWork(t, s)
+			mayBeOfStage := t.Stage == s.Name || strings.Contains(t.Stage, sh.Masked) // a masked name may be any
+			return t.Result != report.OK && mayBeOfStage || j.mayAddWork(t, s)
 		})
 	})
-	r := reviewed{losses: j.losses(j.hasHosts), idle: map[string]string{}}
-	for _, s := range j.play.Stages {
-		if loss := j.lossOf(s); loss != "" && j.hasHosts(s) && !slices.Contains(asked, loss) {
-			r.idle[s.Name] = loss
-		}
-	}
+	r := reviewed{losses: j.losses(j.hasHosts)}
+	r.idle = slices.DeleteFunc(slices.Clone(r.losses), func(loss string) bool { return slices.Contains(asked, loss) })
 	return r, found.result, j.confirm(ctx, asked)
-}
-
-// mayBeStage compares the stage of an event with a name. A masked one may be any.
-func mayBeStage(inEvent, name string) bool {
-	return inEvent == name || strings.Contains(inEvent, sh.Masked)
 }
 
 // withConsent makes a pass ask about the losses that the review has not. An idle stage may get work from an
 // earlier script or from another run, so the question comes before its first change.
 func (j *Job) withConsent(ctx context.Context, r reviewed, pass jobPass) jobPass {
-	pass.build = j.askLate(pass.build, r.losses)
+	build := j.askLate(pass.build, r.losses)
+	pass.build = build
 	if len(r.idle) == 0 {
 		return pass
 	}
-	questions := idleLosses{byStage: r.idle, answers: map[string]error{}, ask: j.request.options.Confirm}
-	planned := pass.planned
-	pass.planned = func(change report.Event, next bool) error {
-		if planned != nil {
-			err := planned(change, next)
-			if err != nil {
-				return err
-			}
+	questions := &idleLosses{ask: j.request.options.Confirm, open: slices.Clone(r.idle), byStage: map[string][]string{}}
+	pass.build = func(ctx context.Context, known recipes.Facts) (*recipes.Play, error) {
+		play, err := build(ctx, known)
+		if err != nil {
+			return nil, err
 		}
-		return questions.approve(ctx, change, next)
+		for _, s := range play.Stages {
+			questions.add(s.Name, j.lossOf(s))
+		}
+		return play, nil
 	}
+	pass.consent = func(stage string, next bool) error { return questions.approve(ctx, stage, next) }
 	return pass
 }
 
 // idleLosses asks about [reviewed.idle], one question at a time. An answer holds for all hosts.
 type idleLosses struct {
-	byStage map[string]string
-	ask     func(context.Context, []string) error // may be nil
+	ask func(context.Context, []string) error // may be nil
 
 	mu      sync.Mutex
-	answers map[string]error // by loss
+	open    []string
+	byStage map[string][]string // stages may share a name
+	refusal error               // later stages must not go on as if the refused one had run
+}
+
+func (l *idleLosses) add(stage, loss string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if slices.Contains(l.open, loss) && !slices.Contains(l.byStage[stage], loss) {
+		l.byStage[stage] = append(l.byStage[stage], loss)
+	}
 }
 
 // approve only asks about a host's next change, since a later one may turn out to be unnecessary.
-func (l *idleLosses) approve(ctx context.Context, change report.Event, next bool) error {
-	if change.Harmless {
-		return nil
-	}
+func (l *idleLosses) approve(ctx context.Context, stage string, next bool) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for _, stage := range slices.Sorted(maps.Keys(l.byStage)) {
-		if !mayBeStage(change.Stage, stage) {
-			continue
-		}
-		loss := l.byStage[stage]
-		answer, asked := l.answers[loss]
-		switch {
-		case asked:
-		case l.ask == nil || !next:
-			answer = &ConsentError{Losses: []string{loss}}
-		default:
-			answer = l.ask(ctx, []string{loss})
-			l.answers[loss] = answer
-		}
-		if answer != nil {
-			return answer
-		}
+	losses := slices.DeleteFunc(slices.Clone(l.byStage[stage]), func(loss string) bool { return !slices.Contains(l.open, loss) })
+	switch {
+	case l.refusal != nil || len(losses) == 0:
+	case !next:
+		return &ConsentError{Losses: losses}
+	case l.ask == nil:
+		l.refusal = &ConsentError{Losses: losses}
+	default:
+		l.refusal = l.ask(ctx, losses)
+		l.open = slices.DeleteFunc(l.open, func(loss string) bool { return slices.Contains(losses, loss) })
 	}
-	return nil
+	return l.refusal
 }
 
 // mayAddWork reports whether t is a fact or a result that the check could not get, and that

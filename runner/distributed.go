@@ -129,7 +129,7 @@ func (j *Job) serve(ctx context.Context, w *durable.Worker) error {
 		pass = j.withConsent(ctx, reviewed{losses: asked.Consented, idle: asked.Idle}, pass)
 	}
 	e := j.request.engine(ctx, asked.Check, j.request.options.Approve, nil)
-	e.Planned = pass.planned
+	e.Consent = pass.consent
 	if e.HostRecord != nil && asked.HostRecord != nil {
 		e.HostRecord.Run = *asked.HostRecord
 		e.HostRecord.Checkout = asked.Checkout

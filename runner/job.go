@@ -292,7 +292,8 @@ type jobPass struct {
 	check   bool
 	drift   bool // the check only looks for that
 	build   jobBuild
-	planned func(change report.Event, next bool) error // refuses changes that lack a plan or consent; may be nil
+	planned func(change report.Event, next bool) error // refuses changes that a plan lacks; may be nil
+	consent func(stage string, next bool) error        // refuses those that the user does not want; may be nil
 
 	beforeConsent bool // workers check before a question about destructive changes
 }
@@ -317,6 +318,7 @@ func (j *Job) run(ctx context.Context, pass jobPass, out report.Reporter) (Resul
 	engine.Delegated = j.delegates.add
 	j.arguments.reset()
 	engine.Defined = j.arguments.add
+	engine.Consent = pass.consent
 	engine.Planned, engine.DriftOnly = pass.planned, pass.drift
 	summary, err := engine.Apply(ctx, func(known recipes.Facts) (*recipes.Play, error) { return pass.build(ctx, known) })
 	j.warnOfNewCAs()

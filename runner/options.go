@@ -82,7 +82,7 @@ type Options struct {
 	// Confirm is asked for that consent otherwise, before anything is changed, if a check
 	// finds work in such stages. It gets their descriptions, and refuses by returning an
 	// error. If it is nil, applying such a play is a [*ConsentError]. If only the run finds
-	// the work, it is asked before that, and a refusal is a [*RefusedError] of the task.
+	// the work, it is asked before that, and a refusal is a [*RefusedError] of every later change.
 	Confirm func(ctx context.Context, losses []string) error
 
 	// Approve, if set, is asked before each change, with the event that check mode would

@@ -13,10 +13,12 @@ import (
 )
 
 // reviewed reports whether changes need approval.
-func (f *Fleet) reviewed() bool { return f.cfg.Planned != nil || f.cfg.Approve != nil }
+func (f *Fleet) reviewed() bool {
+	return f.cfg.Planned != nil || f.cfg.Approve != nil || f.cfg.Consent != nil
+}
 
-// approve refuses to overwrite an edit on request, and asks [Config.Planned] and [Config.Approve] about the
-// change, which was planned from seen.
+// approve refuses to overwrite an edit on request, and asks [Config.Planned], [Config.Approve] and
+// [Config.Consent] about the change, which was planned from seen.
 // Clearing a handler that is no longer needed takes no approval.
 func (p plan) approve(seen string, next bool) (err error) {
 	h := p.item.host
@@ -31,13 +33,17 @@ func (p plan) approve(seen string, next bool) (err error) {
 	e := p.event(report.Planned)
 	e.Digest = p.digest()
 	h.events.Mask.Event(&e)
+	harmless := p.change.Waits || p.item.housekeeping()
 	if planned := h.fleet.cfg.Planned; planned != nil {
 		marked := e
-		marked.Harmless = p.change.Waits || p.item.housekeeping()
+		marked.Harmless = harmless
 		err = planned(marked, next)
 	}
 	if approve := h.fleet.cfg.Approve; approve != nil && err == nil {
 		err = approve(e)
+	}
+	if consent := h.fleet.cfg.Consent; consent != nil && err == nil && !harmless && p.mayCount() {
+		err = consent(p.item.stage, next)
 	}
 	if err != nil {
 		return &fault.RefusedError{Err: err}

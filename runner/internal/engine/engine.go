@@ -36,6 +36,7 @@ type Engine struct {
 	Learned   *secret.Set        // gets each secret that a run masks; may be nil
 	Approve   func(planned report.Event) error
 	Planned   func(change report.Event, next bool) error               // see [converge.Config]
+	Consent   func(stage string, next bool) error                      // likewise
 	Moved     *planinput.Relocation                                    // likewise
 	Delegated func(change report.Event, delegate string)               // likewise
 	Defined   func(change report.Event, arguments string, hidden bool) // see [converge.Config]

@@ -60,7 +60,7 @@ func (e Engine) start(ctx context.Context) *run {
 		Open:   func(h inventory.Host) converge.Session { return r.sessions.Session(h) },
 		Events: r.events, Timing: e.Timing, Check: e.Check, Forks: e.forks(), Tries: e.Tries, LockWait: e.LockWait,
 		TaskTimeout: e.TaskTimeout, FactTimeout: e.FactTimeout, Limit: e.Limit, LimitText: e.LimitText, Approve: e.Approve, NoLookahead: e.NoLookahead,
-		Planned: e.Planned, Moved: e.Moved, Delegated: e.Delegated, Defined: e.Defined,
+		Planned: e.Planned, Consent: e.Consent, Moved: e.Moved, Delegated: e.Delegated, Defined: e.Defined,
 		DriftOnly: e.DriftOnly, StrictCheck: e.StrictCheck, Peers: peers, HostRecord: e.HostRecord,
 		Lockout: r.protection(), Book: e.book(),
 		LoginOf: func(h inventory.Host) hostrecord.Login { return r.sessions.LoginOf(ctx, h) },

@@ -15,6 +15,8 @@ type Display struct {
 	Also     report.Reporter          // gets every event too; may be nil
 	Observe  func(report.Event)       // likewise
 
+	prompting sync.Mutex // several hosts may have a question
+
 	mu     sync.Mutex
 	out    Reporter
 	paused bool
@@ -55,6 +57,8 @@ func (d *Display) show(e report.Event) {
 
 // Pause frees the terminal for a prompt while other hosts go on. Their results are shown afterwards.
 func (d *Display) Pause(prompt func()) {
+	d.prompting.Lock()
+	defer d.prompting.Unlock()
 	d.mu.Lock()
 	d.paused, d.failed = true, d.close()
 	d.mu.Unlock()

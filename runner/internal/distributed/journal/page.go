@@ -102,7 +102,7 @@ type Request struct {
 	Digest    string            // of the play as it is first built
 	Secrets   map[string][]byte // that the recipes have used for it
 	Consented []string          // the losses that the client has reviewed
-	Idle      map[string]string // by stage, those of them that the user has not agreed to, since they had no work
+	Idle      []string          // those of them that the user has not agreed to, since they had no work
 
 	HostRecord *hostrecord.Run  // nil unless a host keeps a record
 	Checkout   gitrepo.Checkout // the client's, for the same records
