@@ -58,9 +58,13 @@ func pointees(values []any) []any {
 // aboutPointer matches a format with %p or %T.
 var aboutPointer = lazyregexp.New(`%[^a-zA-Z%]*[pT]`)
 
+func isAboutPointer(format string) bool {
+	return aboutPointer().MatchString(strings.ReplaceAll(format, "%%", ""))
+}
+
 // operands is like [pointees], unless the format asks for an address or a type.
 func operands(format string, values []any) []any {
-	if aboutPointer().MatchString(strings.ReplaceAll(format, "%%", "")) {
+	if isAboutPointer(format) {
 		return values
 	}
 	return pointees(values)

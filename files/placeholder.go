@@ -15,7 +15,7 @@ import (
 )
 
 // Neither a secret nor nil prints its value. The text that takes its place may also be ordinary data, so a template
-// that has printed such a text, or has formatted nil, is executed again, with a test in every action.
+// that has printed such a text, or has formatted either, is executed again, with a test in every action.
 
 // What fmt and text/template print for nil.
 const (
@@ -65,6 +65,7 @@ func findPlaceholder(t *template.Template, name string, data any) error {
 // watch has the functions that turn a value into text, and follows them in one execution. A nil one follows nothing.
 type watch struct {
 	refusesSecrets bool
+	fromSecret     bool     // a function has been given one
 	fromNil        []string // no error by themselves, since a template may only compare them
 }
 
@@ -75,7 +76,11 @@ func (w *watch) functions() template.FuncMap {
 	// Unlike those of text/template, these do not print the address of an optional value.
 	return template.FuncMap{
 		"printf": func(format string, values ...any) (string, error) {
-			return w.made(fmt.Sprintf(format, operands(format, values)...), values)
+			text := fmt.Sprintf(format, operands(format, values)...)
+			if isAboutPointer(format) || strings.Contains(format, "%[") { // it may not print every value
+				values = slices.DeleteFunc(slices.Clone(values), printsNil)
+			}
+			return w.made(text, values)
 		},
 		"print":   formatting(fmt.Sprint),
 		"println": formatting(fmt.Sprintln),
@@ -111,10 +116,27 @@ func (w *watch) made(text string, values []any) (string, error) {
 }
 
 func (w *watch) note(text string, values []any) {
-	if w != nil && text != "" && slices.ContainsFunc(values, printsNil) {
+	if w == nil || text == "" {
+		return
+	}
+	w.fromSecret = w.fromSecret || slices.ContainsFunc(values, hides)
+	if slices.ContainsFunc(values, w.showsNil) {
 		w.fromNil = append(w.fromNil, text)
 	}
 }
+
+// showsNil reports whether a value is nil, or a text that a function has made from nil.
+func (w *watch) showsNil(value any) bool {
+	text, _ := value.(string)
+	text = strings.ToLower(text)
+	isPart := func(made string) bool {
+		return strings.Contains(text, strings.ToLower(made)) || strings.Contains(text, nilText)
+	}
+	return printsNil(value) || slices.ContainsFunc(w.fromNil, isPart)
+}
+
+// isSuspicious reports whether the execution may have printed a placeholder that its output does not show.
+func (w *watch) isSuspicious() bool { return w.fromSecret || len(w.fromNil) > 0 }
 
 // begin precedes each action that prints something.
 func (w *watch) begin() string {
@@ -124,15 +146,10 @@ func (w *watch) begin() string {
 
 // printable returns the value of an action, or an error if that prints a placeholder.
 func (w *watch) printable(action string, value any) (any, error) {
-	text, _ := value.(string)
-	text = strings.ToLower(text)
-	isPrinted := func(made string) bool {
-		return strings.Contains(text, strings.ToLower(made)) || strings.Contains(text, nilText)
-	}
 	switch {
 	case hides(value):
 		return nil, &placeholderError{isSecret, action}
-	case printsNil(value), slices.ContainsFunc(w.fromNil, isPrinted):
+	case w.showsNil(value):
 		return nil, &placeholderError{isNil, action}
 	}
 	return value, nil

@@ -30,6 +30,7 @@ func TestTemplateThatPrintsSecretIsRefused(t *testing.T) {
 		`{{printf "%s" .Password}}`:                                          {File: "app.conf", Line: 1, Column: 3, At: `printf "%s" .Password`},
 		`{{.Password | printf "%q"}}`:                                        {File: "app.conf", Line: 1, Column: 15, At: `printf "%q"`},
 		"{{urlquery .Password}}":                                             {File: "app.conf", Line: 1, Column: 3, At: "urlquery .Password"},
+		"{{print .Password | urlquery}}":                                     {File: "app.conf", Line: 1, Column: 3, At: "print .Password"},
 		"{{.Pointer}}":                                                       {File: "app.conf", Line: 1, Column: 3, At: ".Pointer"},
 		"{{if .User}}{{range .All}}{{html .}}{{end}}{{end}}":                 {File: "app.conf", Line: 1, Column: 29, At: "html ."},
 		"{{if not .User}}a{{else}}{{with .All}}{{.}}{{end}}{{end}}":          {File: "app.conf", Line: 1, Column: 41, At: "."},
@@ -73,7 +74,7 @@ func TestTemplateThatPrintsNilIsRefused(t *testing.T) {
 	}
 	for _, action := range []string{
 		".Port", ".Null", ".IP", ".URL", `index .Map "missing"`, `printf "%d" .Port`, `printf "%s" .Null`, "print .Port",
-		"html .Null", ".Port | js", "urlquery .Port", ".NoIP", ".Port | quote | upper", `join "," .Mixed`,
+		"html .Null", `printf "%v" .Port | urlquery`, ".Port | js", "urlquery .Port", ".NoIP", ".Port | quote | upper", `join "," .Mixed`,
 	} {
 		text, err := render("port={{" + action + "}}")
 		got, ok := errors.AsType[*TemplateError](err)
@@ -86,6 +87,7 @@ func TestTemplateThatPrintsNilIsRefused(t *testing.T) {
 		`{{.Optional}}{{.List}} {{.Text}} {{toJson .Port}}`:     "[] <nil> null",
 		`{{if eq (print .Port) "<nil>"}}unset{{end}} {{.Text}}`: "unset <nil>",
 		`{{if eq (printf "%d" .Port) "0"}}80{{end}}`:            "80",
+		`{{printf "%T" .Port}} {{printf "%[1]s" "a" .Port}}`:    "*int a",
 		`{{print .Port | replace "<nil>" "80"}}`:                "80",
 	} {
 		text, err := render(body)

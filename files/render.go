@@ -22,8 +22,8 @@
 //
 // A pointer is an optional value, and functions use what it points to. It is an
 // error to print nil, which text/template would write as "<nil>" or "<no value>".
-// Guard such a value with if, with or default. A list, a map or a struct that is
-// printed as a whole may still show nil within it.
+// Guard such a value with if, with or default. hrun misses nil inside a list, a map
+// or a struct that is printed as a whole, and in a text that a variable holds.
 package files
 
 import (
@@ -118,7 +118,7 @@ func render(read func(string) ([]byte, error), name string, data any, parts []st
 	if err := t.Execute(&b, data); err != nil {
 		return "", templateError(name, err)
 	}
-	if hasPlaceholder(b.String()) || len(w.fromNil) > 0 {
+	if hasPlaceholder(b.String()) || w.isSuspicious() {
 		if err := findPlaceholder(t, name, data); err != nil {
 			return "", err
 		}
