@@ -87,14 +87,18 @@ func (s *search) visit(part secret.Part) bool {
 	v := part.Value
 	at := position{v.Type(), !v.CanInterface()}
 	switch {
-	case part.In != nil && !isReadable(part.In, part.Field):
-		return false
 	case v.Kind() == reflect.String && part.In != nil && part.Field.IsExported():
 		s.plain[v.String()] = true
 		return false
-	case isEmbedded(part.Field):
-		return !isOfRun(at.of)
-	case part.Key || !s.mayHold(at):
+	case isEmbedded(part.Field) && isOfRun(at.of), !isEmbedded(part.Field) && (part.Key || !s.mayHold(at)):
+		return false
+	case v.Kind() == reflect.Struct && usesLock(at.of):
+		for _, index := range exportedSecrets(at.of) {
+			field, err := v.FieldByIndexErr(index)
+			if err == nil { // otherwise an embedded pointer is nil
+				s.secrets = append(s.secrets, Reveal(field))
+			}
+		}
 		return false
 	case at.of == reflect.TypeFor[sh.Secret]():
 		s.secrets = append(s.secrets, Reveal(v))
@@ -144,10 +148,13 @@ func leadsToSecret(at position, seen map[position]bool) bool {
 }
 
 func hasFieldWithSecret(at position, seen map[position]bool) bool {
+	if usesLock(at.of) {
+		return len(exportedSecrets(at.of)) > 0
+	}
 	for field := range at.of.Fields() {
 		inner := position{field.Type, at.private || !isPublic(field)}
 		promotes := isEmbedded(field) && !isOfRun(field.Type) && hasFieldWithSecret(inner, seen)
-		if isReadable(at.of, field) && (promotes || leadsToSecret(inner, seen)) {
+		if promotes || leadsToSecret(inner, seen) {
 			return true
 		}
 	}
@@ -163,10 +170,15 @@ func isEmbedded(field reflect.StructField) bool {
 	return field.Anonymous && field.Type.Kind() == reflect.Struct && field.Type != reflect.TypeFor[sh.Secret]()
 }
 
-// isReadable reports whether no lock of the struct is likely to guard the field.
-func isReadable(in reflect.Type, field reflect.StructField) bool {
-	isParameter := field.IsExported() && field.Type == reflect.TypeFor[sh.Secret]()
-	return isParameter || !usesLock(in) || isEmbedded(field) && usesLock(field.Type)
+// exportedSecrets returns the indexes of such fields, also of promoted ones. Unlike others, they are
+// unlikely to be guarded by a lock.
+func exportedSecrets(t reflect.Type) (indexes [][]int) {
+	for _, field := range reflect.VisibleFields(t) {
+		if field.IsExported() && field.Type == reflect.TypeFor[sh.Secret]() {
+			indexes = append(indexes, field.Index)
+		}
+	}
+	return indexes
 }
 
 // usesLock reports whether a struct contains a lock, or refers to one.

@@ -45,7 +45,12 @@ type locked struct {
 	token sh.Secret
 }
 
-type lockedRole struct{ locked }
+type lockedRole struct {
+	locked
+	account
+}
+
+type account struct{ Key sh.Secret }
 
 func (*lockedRole) On(*recipes.Host) error { return nil }
 
@@ -55,20 +60,20 @@ func TestSearch(t *testing.T) {
 		Keys:   map[string]sh.Secret{"key": sh.NewSecret("data")},
 		key:    sh.NewSecret("unexported"),
 		logins: []*login{nil, {"bob", sh.NewSecret("listed")}, {"admin", sh.NewSecret("admin")}, {"eve", sh.NewSecret("exempt")}},
-		inner:  &lockedRole{locked{Password: sh.NewSecret("wrapped")}},
+		inner:  &lockedRole{locked{Password: sh.NewSecret("wrapped")}, account{sh.NewSecret("beside")}},
 	}
 	r.Roles = map[string]recipes.Role{"self": r}
 	f := held.Of(t.Context())
 	f.Exempt("exempt")
 	f.Search(r)
-	want := []string{"promoted", "data", "unexported", "listed", "wrapped"}
+	want := []string{"promoted", "data", "unexported", "listed", "wrapped", "beside"}
 	if got := f.Secrets(); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
 func TestSearchLeavesChangingDataAlone(t *testing.T) {
-	locked := &lockedRole{locked{Status: map[string]sh.Secret{}}}
+	locked := &lockedRole{locked: locked{Status: map[string]sh.Secret{}}}
 	state := &login{}
 	r := &role{Data: map[string]any{}, Client: &client{mu: &sync.Mutex{}}, inner: locked, tokens: map[string]sh.Secret{}, counts: new([]int), state: state}
 	change := func() {
