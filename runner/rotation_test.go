@@ -89,7 +89,6 @@ func TestEachRunHasItsOwnCommandOutput(t *testing.T) {
 	job, err := c.Prepare(t.Context(), k)
 	k.must(job, err)
 	k.expect("a job", k.seen, 2)
-	k.expect("the inventory beside a job", k.read(k.inv), 2)
 	k.must(c.Check(t.Context(), k))
 	k.expect("another run", k.seen, 3)
 	k.expect("the inventory after a run", k.read(k.inv), 4)
@@ -97,6 +96,10 @@ func TestEachRunHasItsOwnCommandOutput(t *testing.T) {
 	k.expect("the job after the end of another run", k.seen, 2)
 	k.must(job.Check(t.Context()))
 	k.expect("the job's second run", k.seen, 5)
+	k.must(c.Prepare(t.Context(), k))
+	k.expect("the inventory beside a job", k.read(k.inv), 6)
+	k.must(c.Check(t.Context(), k))
+	k.expect("the run after that", k.seen, 6)
 }
 
 // A password manager may ask for a touch each time.

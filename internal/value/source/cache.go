@@ -32,7 +32,7 @@ type answer struct {
 	value   string
 	err     error
 	lasting bool // outlives the run
-	ofRun   bool // an isolated resolver has left it in the shared table
+	ofRun   bool // an isolated resolver has left it in the shared table, and nobody has read it; guarded by the table
 	aborted bool // the context of the run that read it has ended
 }
 
@@ -63,8 +63,9 @@ func (r *Resolver) once(key string, lasting bool, read func() (string, error)) (
 func (t *table) agreeWithProgram(key string, read func() (string, error)) (string, error) {
 	t.mu.Lock()
 	a := t.answers[key]
+	ofProgram := a != nil && !a.ofRun
 	t.mu.Unlock()
-	if a != nil && !a.ofRun && a.done() && a.err == nil {
+	if ofProgram && a.done() && a.err == nil {
 		return a.value, nil
 	}
 	value, err := read()
@@ -88,6 +89,7 @@ func (r *Resolver) onceIn(t *table, key string, lasting bool, read func() (strin
 		a = &answer{over: make(chan struct{}), lasting: lasting}
 		t.answers[key] = a
 	}
+	a.ofRun = false
 	t.mu.Unlock()
 	if asked {
 		if !a.done() {
