@@ -288,7 +288,10 @@ func TestLateConsentCoversStagesThatShareANameOrAText(t *testing.T) {
 		}))
 		if _, known := p.Result(retire); known {
 			wipe("wipe", "retire.old", "deletes data")
-			p.Stage("forget", l.host[1:], asRole(func(h *recipes.Host) { h.Do(l.word("b", "forgotten", "yes")) }))
+			p.Stages[len(p.Stages)-1].MaxFail = recipes.Hosts(1)
+			p.Stage("forget", l.host[1:], asRole(func(h *recipes.Host) {
+				h.Do(command.Exec{Args: []string{"sh", "-c", `echo yes >"$0"`, l.path("b", "forgotten")}, Uncounted: true})
+			}))
 		}
 		return nil
 	}))

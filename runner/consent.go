@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/planinput"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/converge"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
@@ -195,7 +196,7 @@ func (j *Job) withConsent(ctx context.Context, r reviewed, pass jobPass) jobPass
 		}
 		return play, nil
 	}
-	pass.consent = func(stage string, next bool) error { return questions.approve(ctx, stage, next) }
+	pass.consent = func(step converge.Proposal) error { return questions.approve(ctx, step) }
 	return pass
 }
 
@@ -218,13 +219,13 @@ func (l *idleLosses) add(stage, loss string) {
 }
 
 // approve only asks about a host's next change, since a later one may turn out to be unnecessary.
-func (l *idleLosses) approve(ctx context.Context, stage string, next bool) error {
+func (l *idleLosses) approve(ctx context.Context, step converge.Proposal) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	losses := slices.DeleteFunc(slices.Clone(l.byStage[stage]), func(loss string) bool { return !slices.Contains(l.open, loss) })
+	losses := slices.DeleteFunc(slices.Clone(l.byStage[step.Stage]), func(loss string) bool { return !slices.Contains(l.open, loss) })
 	switch {
-	case l.refusal != nil || len(losses) == 0:
-	case !next:
+	case l.refusal != nil || len(losses) == 0 || !step.Counts:
+	case !step.Next:
 		return &ConsentError{Losses: losses}
 	case l.ask == nil:
 		l.refusal = &ConsentError{Losses: losses}

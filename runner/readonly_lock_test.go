@@ -2,8 +2,10 @@ package runner_test
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -221,5 +223,51 @@ func TestFactsAreReadAgainInTheirAccounts(t *testing.T) {
 	}, func() { l.write("b", "version", "2") })
 	if err != nil || seen != [2]string{"root2", "nobody2"} {
 		t.Errorf("got %q: %v", seen, err)
+	}
+}
+
+func TestFactsAreReadAgainAfterAStageOnAnotherHost(t *testing.T) {
+	t.Parallel()
+	for name, buildUsesFact := range map[string]bool{"independent": false, "built from the fact": true} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a", "b")
+			l.write("a", "members", "root")
+			err := l.afterWaiting(func(p *recipes.Play) error {
+				members, known := p.Fact(l.host[0], "members", sh.Cmd("cat", l.path("a", "members")))
+				if !known {
+					return nil
+				}
+				input := map[bool]string{true: members, false: "source"}[buildUsesFact]
+				var build recipes.Step
+				p.Stage("build", l.host[1:], asRole(func(h *recipes.Host) { build = h.Task(l.word("b", "built", input)) }))
+				if _, known := p.Result(build); known {
+					p.Stage("add", l.host[:1], asRole(func(h *recipes.Host) { h.Do(l.word("a", "members", members+"+bob")) }))
+				}
+				return nil
+			}, func() { l.write("a", "members", "root+alice") })
+			got := l.read("a", "members")
+			stopped := got == "root+alice" && strings.Contains(fmt.Sprint(err), "while this run waited for a lock, so run it again")
+			if stopped != buildUsesFact || !stopped && (err != nil || got != "root+alice+bob\n") {
+				t.Errorf("got %q: %v", got, err)
+			}
+		})
+	}
+}
+
+func TestHostThatHasFailedKeepsItsFactsAfterAWait(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a", "b")
+	err := l.afterWaiting(func(p *recipes.Play) error {
+		address, known := p.Fact(l.host[1], "address", "printf here")
+		if known {
+			p.Stage("work", l.host, asRole(func(h *recipes.Host) {
+				h.Fact("healthy", sh.Cmd("test", h.Name, "=", "a"))
+				h.Do(l.word(h.Name, "peer", address))
+			})).MaxFail = recipes.Hosts(2)
+		}
+		return nil
+	}, func() {})
+	if got := l.read("a", "peer"); got != "here\n" {
+		t.Errorf("got %q: %v", got, err)
 	}
 }

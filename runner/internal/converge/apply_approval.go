@@ -12,13 +12,20 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
+// Proposal is a step that [Config.Consent] is asked about.
+type Proposal struct {
+	Stage  string
+	Next   bool // as for [Config.Planned]
+	Counts bool // it may count as a change
+}
+
 // reviewed reports whether changes need approval.
 func (f *Fleet) reviewed() bool {
 	return f.cfg.Planned != nil || f.cfg.Approve != nil || f.cfg.Consent != nil
 }
 
-// approve refuses to overwrite an edit on request, and asks [Config.Planned], [Config.Approve] and
-// [Config.Consent] about the change, which was planned from seen.
+// approve refuses to overwrite an edit on request, and asks [Config.Planned], [Config.Consent] and
+// [Config.Approve] about the change, which was planned from seen.
 // Clearing a handler that is no longer needed takes no approval.
 func (p plan) approve(seen string, next bool) (err error) {
 	h := p.item.host
@@ -39,11 +46,11 @@ func (p plan) approve(seen string, next bool) (err error) {
 		marked.Harmless = harmless
 		err = planned(marked, next)
 	}
+	if consent := h.fleet.cfg.Consent; consent != nil && err == nil && !harmless {
+		err = consent(Proposal{Stage: p.item.stage, Next: next, Counts: p.mayCount()})
+	}
 	if approve := h.fleet.cfg.Approve; approve != nil && err == nil {
 		err = approve(e)
-	}
-	if consent := h.fleet.cfg.Consent; consent != nil && err == nil && !harmless && p.mayCount() {
-		err = consent(p.item.stage, next)
 	}
 	if err != nil {
 		return &fault.RefusedError{Err: err}

@@ -64,8 +64,8 @@ type Config struct {
 	// changes are still to be made, and a refusal only means that it is asked again after them.
 	Planned func(change report.Event, next bool) error
 
-	// Consent is asked last, like Planned, about each step that may count as a change. It may be nil.
-	Consent func(stage string, next bool) error
+	// Consent is asked after Planned, about each step that may alter the host. It may be nil.
+	Consent func(Proposal) error
 
 	// Moved gives changes the digests that a saved plan has for them in another checkout. It may be nil.
 	Moved *planinput.Relocation

@@ -75,6 +75,9 @@ func (h *Host) GatherAgain(ctx context.Context, needs []recipes.Need) map[string
 			end++
 		}
 		h.redirect(*cmp.Or(account, &present))
+		if !sameAccount(h.inventory, present) {
+			h.Lock.Prefer(false) // the run may have no work there
+		}
 		maps.Copy(answers, h.Gather(ctx, needs[:end], false)[h.Name])
 		needs = needs[end:]
 	}

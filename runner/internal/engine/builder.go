@@ -110,9 +110,7 @@ func (b *builder) guarded(build func()) {
 // next returns the stages that can run with the facts that are available, and those
 // that need facts of hosts that have yet to be created, or results of earlier stages.
 func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err error) {
-	if b.run.fleet.Changed() { // a fact shows the state before the run's own changes
-		b.gathered.needs = nil
-	}
+	b.forgetChangedHosts()
 	b.observed.due = len(b.done) > 0 // the job has observed a build without facts
 	play, err := b.play(ctx)
 	if err == nil && len(b.paused.awaiting) > 0 && !awaitsFile(play) {

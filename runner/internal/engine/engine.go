@@ -15,6 +15,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program/planinput"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/converge"
 	"github.com/hrun-dev/hrun/runner/internal/engine/buildreads"
 	"github.com/hrun-dev/hrun/runner/internal/engine/stalecaches"
 	"github.com/hrun-dev/hrun/runner/internal/event"
@@ -36,7 +37,7 @@ type Engine struct {
 	Learned   *secret.Set        // gets each secret that a run masks; may be nil
 	Approve   func(planned report.Event) error
 	Planned   func(change report.Event, next bool) error               // see [converge.Config]
-	Consent   func(stage string, next bool) error                      // likewise
+	Consent   func(converge.Proposal) error                            // likewise
 	Moved     *planinput.Relocation                                    // likewise
 	Delegated func(change report.Event, delegate string)               // likewise
 	Defined   func(change report.Event, arguments string, hidden bool) // see [converge.Config]
@@ -94,6 +95,7 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 	for more := true; more && err == nil; more = b.advance(ctx) {
 		var now, later []*recipes.Stage
 		now, later, err = b.next(ctx)
+		err = b.gathered.explain(err)
 		if err == nil {
 			err = r.requireRecords(slices.Concat(now, later))
 		}

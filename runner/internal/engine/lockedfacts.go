@@ -3,6 +3,8 @@ package engine
 import (
 	"context"
 	"errors"
+	"fmt"
+	"slices"
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
@@ -13,8 +15,37 @@ import (
 
 // gathered is what the run has asked its hosts.
 type gathered struct {
-	needs    []recipes.Need // since it has last changed one
-	refusals int            // those of [converge.Fleet.Refusals] that it has made up for
+	needs    []recipes.Need
+	refusals int  // those of [converge.Fleet.Refusals] that it has made up for
+	changed  bool // the next build has other facts than the last, because of another run
+}
+
+// forgetChangedHosts precedes a build. A fact shows the state before the run's own changes, so a host
+// that may have had one is not asked again.
+func (b *builder) forgetChangedHosts() {
+	if !b.run.fleet.Changed() {
+		return
+	}
+	worked := map[string]bool{}
+	for _, s := range b.done {
+		for _, h := range s.Hosts {
+			worked[h.Name] = worked[h.Name] || !s.ReadOnly()
+		}
+	}
+	b.gathered.needs = slices.DeleteFunc(b.gathered.needs, func(n recipes.Need) bool {
+		h := b.run.fleet.Lookup(n.Host.Name)
+		return worked[n.Host.Name] || h.Lock.Required() // as of a delegate
+	})
+}
+
+// explain takes the error of a build, which may be nil. A stage that has run may have used the old facts.
+func (g *gathered) explain(err error) error {
+	changed := g.changed
+	g.changed = false
+	if err == nil || !changed {
+		return err
+	}
+	return fmt.Errorf("the facts have changed while this run waited for a lock, so run it again; with the new ones: %w", err)
 }
 
 var errFactsChanged = errors.New("the facts of the hosts have changed while this run waited for their locks, and a distributed run cannot replace its stages; run it again")
@@ -33,6 +64,7 @@ func (b *builder) afterLocks(ctx context.Context, waited bool) bool {
 		return true
 	}
 	b.outdated = true
+	b.gathered.changed = true
 	b.done, b.results, b.idle = b.done[:b.late.first], nil, 0
 	return false
 }
@@ -41,6 +73,7 @@ func (b *builder) afterLocks(ctx context.Context, waited bool) bool {
 func (b *builder) refreshFacts(ctx context.Context) (changed bool) {
 	var answers converge.Results[map[string]string]
 	hosts, of := b.run.byHost(b.gathered.needs)
+	hosts = slices.DeleteFunc(hosts, (*converge.Host).Failed)
 	b.run.fleet.Each(converge.Forks, hosts, func(h *converge.Host) { answers.Set(h, h.GatherAgain(ctx, of[h])) })
 	for _, h := range hosts {
 		for _, n := range of[h] {
