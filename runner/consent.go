@@ -12,7 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/planinput"
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/runner/internal/converge"
+	"github.com/hrun-dev/hrun/runner/internal/engine"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
@@ -196,7 +196,7 @@ func (j *Job) withConsent(ctx context.Context, r reviewed, pass jobPass) jobPass
 		}
 		return play, nil
 	}
-	pass.consent = func(step converge.Proposal) error { return questions.approve(ctx, step) }
+	pass.consent = func(step engine.Proposal) error { return questions.approve(ctx, step) }
 	return pass
 }
 
@@ -219,7 +219,7 @@ func (l *idleLosses) add(stage, loss string) {
 }
 
 // approve only asks about a host's next change, since a later one may turn out to be unnecessary.
-func (l *idleLosses) approve(ctx context.Context, step converge.Proposal) error {
+func (l *idleLosses) approve(ctx context.Context, step engine.Proposal) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	losses := slices.DeleteFunc(slices.Clone(l.byStage[step.Stage]), func(loss string) bool { return !slices.Contains(l.open, loss) })

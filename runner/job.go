@@ -19,7 +19,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/runner/internal/converge"
 	"github.com/hrun-dev/hrun/runner/internal/engine"
 	"github.com/hrun-dev/hrun/runner/internal/engine/buildreads"
 	"github.com/hrun-dev/hrun/runner/plan"
@@ -294,7 +293,7 @@ type jobPass struct {
 	drift   bool // the check only looks for that
 	build   jobBuild
 	planned func(change report.Event, next bool) error // refuses changes that a plan lacks; may be nil
-	consent func(converge.Proposal) error              // refuses those that the user does not want; may be nil
+	consent func(engine.Proposal) error                // refuses those that the user does not want; may be nil
 
 	beforeConsent bool // workers check before a question about destructive changes
 }

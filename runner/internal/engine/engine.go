@@ -37,7 +37,7 @@ type Engine struct {
 	Learned   *secret.Set        // gets each secret that a run masks; may be nil
 	Approve   func(planned report.Event) error
 	Planned   func(change report.Event, next bool) error               // see [converge.Config]
-	Consent   func(converge.Proposal) error                            // likewise
+	Consent   func(Proposal) error                                     // likewise
 	Moved     *planinput.Relocation                                    // likewise
 	Delegated func(change report.Event, delegate string)               // likewise
 	Defined   func(change report.Event, arguments string, hidden bool) // see [converge.Config]
@@ -68,6 +68,9 @@ type Engine struct {
 
 	share *share // set by [Engine.Serve]
 }
+
+// Proposal is a step that [Engine.Consent] is asked about.
+type Proposal = converge.Proposal
 
 // Apply builds a play and runs it. If the play needs facts, Apply gathers them and
 // builds it again. A host that a stage has yet to create is asked after that stage.
