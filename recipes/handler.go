@@ -89,12 +89,13 @@ func (h *Host) declarationOf(hd *Handler) declaration {
 	return declaration{}
 }
 
-// warnOfInheritedPaid finds an action whose Paid knows only a part of its work. Without that method a handler
-// would restart a service that has just started, so it still applies. A reboot cannot end without it.
+// warnOfInheritedPaid finds an action that overrides Do, but inherits Paid. hrun still calls that method, since
+// the handler would otherwise restart a service that has just started. Reboots get no warning, because they
+// rely on it to finish.
 func (h *Host) warnOfInheritedPaid(hd *Handler) {
 	t := reflect.TypeOf(hd.Action)
 	_, reboots := hd.Action.(tasks.Rebooter)
-	if h.play == nil || reboots || !outgrows[tasks.Action](t, "Paid", "Do") || hd.Action.Paid() == "" {
+	if h.play == nil || reboots || !overrides[tasks.Action](t, "Paid", "Do") || hd.Action.Paid() == "" {
 		return
 	}
 	outer, _ := ownerOf(t, "Do")

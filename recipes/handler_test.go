@@ -24,7 +24,7 @@ func (f thenFlush) Do() sh.Script    { return f.Action.Do() + " && flush-cache" 
 func (alwaysFlush) Paid() sh.Script  { return "! has-cache" }
 func (r syncedReboot) Do() sh.Script { return "sync\n" + r.Now.Do() }
 
-func TestActionThatOutgrowsItsPaidGetsAWarning(t *testing.T) {
+func TestActionThatOverridesOnlyDoGetsAWarning(t *testing.T) {
 	restart := systemd.Restart("app")
 	for name, c := range map[string]struct {
 		action tasks.Action

@@ -83,7 +83,7 @@ func mergeTasks(a, b tasks.Task) (tasks.Task, bool) {
 // outgrowsMerge reports whether a type has the Merge method of a task that it embeds, but its own work,
 // effects or secrets. That method cannot know of them, so its result would lack them.
 func outgrowsMerge(t reflect.Type) bool {
-	return outgrows[tasks.Task](t, "Merge", "Probe", "Plan", "Effects", "Secrets")
+	return overrides[tasks.Task](t, "Merge", "Probe", "Plan", "Effects", "Secrets")
 }
 
 // unified returns one task for two of the same name, if they are equal or merge without

@@ -6,9 +6,9 @@ import (
 	"slices"
 )
 
-// outgrows reports whether a type inherits a method from a whole T that it embeds, such as a task, but has
-// one of the other methods from elsewhere. An embedded type that is no T is only there for its method.
-func outgrows[T any](t reflect.Type, inherited string, others ...string) bool {
+// overrides reports whether a type inherits one method from an embedded T, such as a task, and overrides any of
+// the others. An embedded type that does not implement T is a helper, and does not count.
+func overrides[T any](t reflect.Type, inherited string, others ...string) bool {
 	inner, at := ownerOf(t, inherited)
 	whole := reflect.TypeFor[T]()
 	if len(at) == 0 || !inner.Implements(whole) && !reflect.PointerTo(inner).Implements(whole) {

@@ -11,7 +11,7 @@ import (
 // findEnvironmentOverrides prints a line for each way in which a drop-in keeps a variable of the release from
 // the process. Environment= cannot, since files take precedence; see systemd.exec(5).
 //
-// It is not part of the survey, which comes before the tasks that may write or repair a drop-in.
+// It runs in a task rather than as a fact, so that it sees the drop-ins that earlier tasks write or repair.
 func (r rollout) findEnvironmentOverrides() sh.Script {
 	names := slices.Concat(slices.Sorted(maps.Keys(r.Environment)), slices.Sorted(maps.Keys(r.SecretEnvironment)))
 	if r.Release != "" || len(names) == 0 { // going back must work in an emergency

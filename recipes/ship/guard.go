@@ -10,8 +10,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// guard fails if the survey is out of date. That may be from a saved plan, or from before the host was locked,
-// and a rollout from it could overwrite or remove the release that another run has shipped since.
+// guard fails if another run has shipped a release since this one read the host's state, because the rollout
+// could then overwrite or remove that release. The state may come from a saved plan, or from before the lock.
+//
 // It also fails if a drop-in overrides the release's environment, and warns of files that were added to the release.
 type guard struct {
 	Service     string

@@ -159,8 +159,8 @@ func (d *Description) Add(w Work, by Maker) {
 	}
 }
 
-// addUndeclared takes a task that does not say what it manages. If it is a user's, that may be any path. Those that
-// its probe names are certainly needed.
+// addUndeclared notes a task that does not say what it manages. A user's task may manage any path, so it casts
+// doubt on all of them. The paths that its probe names count as needed.
 func (d *Description) addUndeclared(task fmt.Stringer) {
 	t, ok := task.(tasks.Task)
 	if !ok || builtin.Is(t) {

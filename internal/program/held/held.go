@@ -90,7 +90,7 @@ func (s *search) visit(part secret.Part) bool {
 	case v.Kind() == reflect.String && part.In != nil && part.Field.IsExported():
 		s.plain[v.String()] = true
 		return false
-	case isEmbedded(part.Field) && isOfRun(at.of), !isEmbedded(part.Field) && (part.Key || !s.mayHold(at)):
+	case s.skips(part, at):
 		return false
 	case v.Kind() == reflect.Struct && usesLock(at.of):
 		for _, index := range exportedSecrets(at.of) {
@@ -107,6 +107,14 @@ func (s *search) visit(part secret.Part) bool {
 		return s.isNew(collection{at, v.UnsafePointer(), v.Len()})
 	}
 	return true
+}
+
+// skips reports whether the search leaves out a part and all that is in it.
+func (s *search) skips(part secret.Part, at position) bool {
+	if isEmbedded(part.Field) { // its exported fields count as those of the outer struct
+		return isOfRun(at.of)
+	}
+	return part.Key || !s.mayHold(at)
 }
 
 func (s *search) isNew(c collection) bool {

@@ -32,8 +32,11 @@ type answer struct {
 	value   string
 	err     error
 	lasting bool // outlives the run
-	ofRun   bool // an isolated resolver has left it in the shared table, and nobody has read it; guarded by the table
 	aborted bool // the context of the run that read it has ended
+
+	// fromRun marks an answer that a run has copied to the shared table, until the program reads it. Other
+	// runs ignore such an answer. The table's mutex guards this field.
+	fromRun bool
 }
 
 func (a *answer) done() bool {
@@ -63,20 +66,20 @@ func (r *Resolver) once(key string, lasting bool, read func() (string, error)) (
 func (t *table) agreeWithProgram(key string, read func() (string, error)) (string, error) {
 	t.mu.Lock()
 	a := t.answers[key]
-	ofProgram := a != nil && !a.ofRun
+	fromProgram := a != nil && !a.fromRun
 	t.mu.Unlock()
-	if ofProgram && a.done() && a.err == nil {
+	if fromProgram && a.done() && a.err == nil {
 		return a.value, nil
 	}
 	value, err := read()
 	if err != nil {
 		return value, err
 	}
-	left := &answer{over: make(chan struct{}), value: value, ofRun: true}
+	left := &answer{over: make(chan struct{}), value: value, fromRun: true}
 	close(left.over)
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if a := t.answers[key]; a == nil || a.ofRun {
+	if a := t.answers[key]; a == nil || a.fromRun {
 		t.answers[key] = left
 	}
 	return value, nil
@@ -89,7 +92,7 @@ func (r *Resolver) onceIn(t *table, key string, lasting bool, read func() (strin
 		a = &answer{over: make(chan struct{}), lasting: lasting}
 		t.answers[key] = a
 	}
-	a.ofRun = false
+	a.fromRun = false
 	t.mu.Unlock()
 	if asked {
 		if !a.done() {
