@@ -271,3 +271,25 @@ func TestHostThatHasFailedKeepsItsFactsAfterAWait(t *testing.T) {
 		t.Errorf("got %q: %v", got, err)
 	}
 }
+
+func TestFactOfADelegateIsNotReadAgainAfterItsChange(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a", "b", "c")
+	l.write("c", "state", "before")
+	err := l.afterWaiting(func(p *recipes.Play) error {
+		state, known := p.Fact(l.host[2], "state", sh.Cmd("cat", l.path("c", "state")))
+		if !known {
+			return nil
+		}
+		p.Stage("change", l.host[1:2], asRole(func(h *recipes.Host) { h.Task(l.word("c", "state", "after")).On(l.host[2]) }))
+		var last recipes.Step
+		p.Stage("more", l.host[1:2], asRole(func(h *recipes.Host) { last = h.Task(l.word("b", "x", "1")) }))
+		if _, known := p.Result(last); known {
+			p.Stage("use", l.host[:1], asRole(func(h *recipes.Host) { h.Do(l.word("a", "seen", state)) }))
+		}
+		return nil
+	}, func() {})
+	if got := l.read("a", "seen"); err != nil || got != "before\n" {
+		t.Errorf("got %q: %v", got, err)
+	}
+}

@@ -80,6 +80,7 @@ type builder struct {
 
 func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *builder {
 	b := &builder{run: r, plainBuild: build, facts: recipes.Facts{}, answers: map[any]any{}, awaited: map[string]string{}, postponed: map[[2]string]bool{}}
+	b.gathered.hadWork = map[string]bool{}
 	b.writeBacks.found = map[string]localWrite{}
 	b.restores = newRestores()
 	b.readFiles = readFiles{}

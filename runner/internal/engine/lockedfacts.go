@@ -16,26 +16,17 @@ import (
 // gathered is what the run has asked its hosts.
 type gathered struct {
 	needs    []recipes.Need
-	refusals int  // those of [converge.Fleet.Refusals] that it has made up for
-	changed  bool // the next build has other facts than the last, because of another run
+	hadWork  map[string]bool // the hosts whose lock an earlier stage has needed, including delegates
+	refusals int             // those of [converge.Fleet.Refusals] that it has made up for
+	changed  bool            // the next build has other facts than the last, because of another run
 }
 
 // forgetChangedHosts precedes a build. A fact shows the state before the run's own changes, so a host
 // that may have had one is not asked again.
 func (b *builder) forgetChangedHosts() {
-	if !b.run.fleet.Changed() {
-		return
+	if b.run.fleet.Changed() {
+		b.gathered.needs = slices.DeleteFunc(b.gathered.needs, func(n recipes.Need) bool { return b.gathered.hadWork[n.Host.Name] })
 	}
-	worked := map[string]bool{}
-	for _, s := range b.done {
-		for _, h := range s.Hosts {
-			worked[h.Name] = worked[h.Name] || !s.ReadOnly()
-		}
-	}
-	b.gathered.needs = slices.DeleteFunc(b.gathered.needs, func(n recipes.Need) bool {
-		h := b.run.fleet.Lookup(n.Host.Name)
-		return worked[n.Host.Name] || h.Lock.Required() // as of a delegate
-	})
 }
 
 // explain takes the error of a build, which may be nil. A stage that has run may have used the old facts.
@@ -52,6 +43,11 @@ var errFactsChanged = errors.New("the facts of the hosts have changed while this
 
 // afterLocks implements [schedule.Scheduler.Locked].
 func (b *builder) afterLocks(ctx context.Context, waited bool) bool {
+	for _, h := range b.run.fleet.Hosts() {
+		if h.Lock.Required() {
+			b.gathered.hadWork[h.Name] = true
+		}
+	}
 	refusals := b.run.fleet.Refusals()
 	metOtherRun := waited || refusals > b.gathered.refusals
 	b.gathered.refusals = refusals
