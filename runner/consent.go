@@ -117,6 +117,8 @@ type checked struct {
 	summary *report.Event // not reported yet; may be nil
 	err     error
 
+	premises *engine.Premises
+
 	// If it was compared with a plan:
 	saved []plan.Task      // the plan's tasks, with the names that they have now
 	guard *planinput.Guard // for the run; may be nil
@@ -132,6 +134,7 @@ func (j *Job) precheck(ctx context.Context, out report.Reporter) checked {
 func (j *Job) precheckAs(ctx context.Context, pass jobPass, out report.Reporter) checked {
 	var found plan.Recorder
 	var summary atomic.Pointer[report.Event]
+	pass.premises = &engine.Premises{}
 	result, err := j.run(observe.Unobserved(ctx), pass, report.Func(func(e report.Event) {
 		found.Report(e)
 		switch {
@@ -142,7 +145,7 @@ func (j *Job) precheckAs(ctx context.Context, pass jobPass, out report.Reporter)
 			out.Report(e)
 		}
 	}))
-	return checked{tasks: found.Tasks(), result: result, summary: summary.Load(), err: err}
+	return checked{tasks: found.Tasks(), result: result, summary: summary.Load(), err: err, premises: pass.premises}
 }
 
 // reviewed is what the check before a run has found of the stages that need consent.

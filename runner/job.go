@@ -295,6 +295,8 @@ type jobPass struct {
 	planned func(change report.Event, next bool) error // refuses changes that a plan lacks; may be nil
 	consent func(engine.Proposal) error                // refuses those that the user does not want; may be nil
 
+	premises *engine.Premises // see [engine.Engine]
+
 	beforeConsent bool // workers check before a question about destructive changes
 }
 
@@ -319,6 +321,7 @@ func (j *Job) run(ctx context.Context, pass jobPass, out report.Reporter) (Resul
 	j.arguments.reset()
 	engine.Defined = j.arguments.add
 	engine.Consent = pass.consent
+	engine.Premises = pass.premises
 	engine.Planned, engine.DriftOnly = pass.planned, pass.drift
 	summary, err := engine.Apply(ctx, func(known recipes.Facts) (*recipes.Play, error) { return pass.build(ctx, known) })
 	j.warnOfNewCAs()

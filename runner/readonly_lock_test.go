@@ -246,7 +246,7 @@ func TestFactsAreReadAgainAfterAStageOnAnotherHost(t *testing.T) {
 				return nil
 			}, func() { l.write("a", "members", "root+alice") })
 			got := l.read("a", "members")
-			stopped := got == "root+alice" && strings.Contains(fmt.Sprint(err), "while this run waited for a lock, so run it again")
+			stopped := got == "root+alice" && strings.Contains(fmt.Sprint(err), "another run has changed the facts since this one read them")
 			if stopped != buildUsesFact || !stopped && (err != nil || got != "root+alice+bob\n") {
 				t.Errorf("got %q: %v", got, err)
 			}

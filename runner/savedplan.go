@@ -115,7 +115,7 @@ func (j *Job) runPlan(ctx context.Context, made plan.Plan, found checked, review
 	var warnings inbox[string]
 	var unreached atomic.Pointer[plan.UnreachedError]
 	build := j.notingRollbacks(ctx, j.notingWaitingStages(j.frozen(), gate), made, gate)
-	pass := j.withConsent(ctx, review, jobPass{build: build, planned: j.enforce(found.guard, gate)})
+	pass := j.withConsent(ctx, review, jobPass{build: build, planned: j.enforce(found.guard, gate), premises: found.premises})
 	var newFiles inbox[string]
 	if found.guard != nil {
 		found.guard.Warn = newFiles.add

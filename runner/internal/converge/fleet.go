@@ -78,6 +78,9 @@ type Config struct {
 	// hidden one. It may be nil.
 	Defined func(change report.Event, arguments string, hidden bool)
 
+	// Premises are those of a check whose facts the run goes by. It may be nil.
+	Premises Premises
+
 	// DriftOnly says that no run is held to this check, and none gets its consent from it.
 	DriftOnly bool
 

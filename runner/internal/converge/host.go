@@ -3,6 +3,7 @@ package converge
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -50,7 +51,9 @@ type Host struct {
 	recipeAccount *inventory.Host  // what [Host.restoreAccount] returns to; nil unless a flow has run since
 	refused       []inventory.Host // the accounts that it could not become; see [Host.refuses]
 
-	factAccounts map[string]*inventory.Host // in which each fact was last asked for, by name
+	// Written when it reads a value for the play; see host_premises.go.
+	premises        []premise
+	outdatedPremise error // nil unless another run has changed one
 
 	// Written around each round trip:
 	seen       observations
@@ -79,6 +82,7 @@ type Host struct {
 
 func newHost(f *Fleet, in inventory.Host) *Host {
 	h := hostWith(f, in, f.cfg.Open(in))
+	h.premises = slices.Clone(f.cfg.Premises[in.Name])
 	if f.peers != nil {
 		f.peers.join(h)
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
@@ -30,16 +31,14 @@ func (h *Host) Gather(ctx context.Context, needs []recipes.Need, independent boo
 		h.restoreLogin(needs[i].Host)
 	}
 	account := new(h.inventory)
-	for _, n := range needs {
-		set(&h.factAccounts, n.Name, account)
-	}
 	h.relyOnFacts()
 	h.events.Progress(factStage, h.Name, "gathering facts", "")
 	defer h.events.Progress("", h.Name, "", "")
 	var failed error
 	inARow := 0 // timeouts
 	err := h.conn.retry(ctx, func() error {
-		results, err := h.run(ctx, factScripts(h.fleet.cfg, needs)...)
+		scripts := factScripts(h.fleet.cfg, needs)
+		results, err := h.run(ctx, scripts...)
 		for i, r := range results {
 			inARow++
 			if !r.TimedOut() {
@@ -49,6 +48,7 @@ func (h *Host) Gather(ctx context.Context, needs []recipes.Need, independent boo
 				failed = cmp.Or(failed, reportFact(h, needs[i], report.Failed, r.Err))
 			} else {
 				facts.Add(h.Name, needs[i].Name, r.Stdout)
+				h.addPremise(premise{fact: needs[i].Name, title: factTitle(needs[i]), script: scripts[i], account: account, answer: r.Stdout})
 			}
 		}
 		needs = needs[len(results):]
@@ -67,19 +67,31 @@ func (h *Host) Gather(ctx context.Context, needs []recipes.Need, independent boo
 func (h *Host) GatherAgain(ctx context.Context, needs []recipes.Need) map[string]string {
 	present := h.inventory
 	defer h.redirect(present)
+	locked := h.Lock.held()
+	accountOf := func(n recipes.Need) *inventory.Host {
+		if p := h.factPremise(n.Name); p != nil {
+			return p.account
+		}
+		return &present
+	}
 	answers := map[string]string{}
 	for len(needs) > 0 {
-		account := h.factAccounts[needs[0].Name]
+		account := accountOf(needs[0])
 		end := 1
-		for end < len(needs) && h.factAccounts[needs[end].Name] == account {
+		for end < len(needs) && accountOf(needs[end]) == account {
 			end++
 		}
-		h.redirect(*cmp.Or(account, &present))
+		h.redirect(*account)
 		if !sameAccount(h.inventory, present) {
 			h.Lock.Prefer(false) // the run may have no work there
 		}
 		maps.Copy(answers, h.Gather(ctx, needs[:end], false)[h.Name])
 		needs = needs[end:]
+	}
+	for name := range answers {
+		if locked { // a run that is still active works in another account, and this one does not wait for it
+			h.factPremise(name).visitor.Active = false
+		}
 	}
 	return answers
 }
@@ -131,8 +143,7 @@ func (h *Host) StepResults() (known map[string]string, unknown []string) {
 
 // reportFact reports a fact as if it were a task, and returns that task's error.
 func reportFact(h *Host, n recipes.Need, r report.Result, why error) error {
-	h.Outcome.count(r)
-	e := report.Event{Kind: report.Task, Stage: factStage, Host: h.Name, ID: program.RestOfHost, Type: report.TypeFact, Task: "fact " + n.Name, Result: r, Err: why}
+	e := report.Event{Task: factTitle(n), Result: r, Err: why}
 	if n.All {
 		e.ID = program.RestOfPlay
 	}
@@ -142,7 +153,17 @@ func reportFact(h *Host, n recipes.Need, r report.Result, why error) error {
 	if file := program.AwaitedFile(n.Name); file != "" {
 		e.Task = "stages that need " + path.Base(file) // a plan may be applied in another checkout
 	}
+	return reportValue(h, e)
+}
+
+func factTitle(n recipes.Need) string { return "fact " + n.Name }
+
+// reportValue completes and emits the event of a value that the play needs, and returns its error.
+func reportValue(h *Host, e report.Event) error {
+	h.Outcome.count(e.Result)
+	e.Kind, e.Type, e.Stage, e.Host = report.Task, report.TypeFact, factStage, h.Name
+	e.ID = cmp.Or(e.ID, program.RestOfHost)
 	explain(h, &e)
 	h.events.Emit(e)
-	return h.events.Mask.Error(&fault.TaskError{Host: h.Name, Stage: factStage, Task: e.Task, Err: why})
+	return h.events.Mask.Error(&fault.TaskError{Host: h.Name, Stage: factStage, Task: e.Task, Err: e.Err})
 }

@@ -48,18 +48,6 @@ func (l *Lock) Prefer(take bool) {
 	l.host.session.SetLock(session.Lock{Take: take && !l.host.fleet.cfg.Check, Optional: true, Scope: l.scope})
 }
 
-// Refusals returns how often hosts have not got a lock that they preferred. It is 0 in a distributed run,
-// where each worker only knows that of its own hosts. No host may be at work.
-func (f *Fleet) Refusals() (n int) {
-	if f.peers != nil {
-		return 0
-	}
-	for _, h := range f.hosts {
-		n += h.session.Status().Refusals
-	}
-	return n
-}
-
 // Require says whether the run needs the lock, and closes a shell that does not match.
 func (l *Lock) Require(required bool) {
 	if l.brief && l.required { // the shell may have yielded it

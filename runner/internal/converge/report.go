@@ -94,6 +94,7 @@ func (p plan) report(r report.Result) {
 	it.verdict = p.verdict(r)
 	h.conn.losses = 0
 	it.remember()
+	it.notePremise()
 	it.trackMarkers(r)
 	p.trackFailedNotifier(r)
 	h.fleet.readings.add(p)

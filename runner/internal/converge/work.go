@@ -219,6 +219,9 @@ func (h *Host) convergeOnce(ctx context.Context, items, beyond []*item) error {
 	if h.fleet.cfg.Check {
 		return check(ctx, h, plans)
 	}
+	if h.needsConfirmation() {
+		return h.confirmPremises(ctx)
+	}
 	done, err := apply(ctx, h, plans, beyond)
 	first := plans[0].item
 	if err != nil || done > 0 {

@@ -50,6 +50,9 @@ type Engine struct {
 	BuildReads  *buildreads.Finder  // may be nil; it must be the [program.Watcher] of the builds
 	StaleCaches *stalecaches.Memory // may be nil
 
+	// Premises, if not nil, has a run confirm the facts of an earlier check, and gets those of a check.
+	Premises *Premises
+
 	Check   bool
 	Forks   int
 	Tries   int
@@ -71,6 +74,9 @@ type Engine struct {
 
 // Proposal is a step that [Engine.Consent] is asked about.
 type Proposal = converge.Proposal
+
+// Premises are the facts that a check has gathered.
+type Premises = converge.Premises
 
 // Apply builds a play and runs it. If the play needs facts, Apply gathers them and
 // builds it again. A host that a stage has yet to create is asked after that stage.
@@ -103,6 +109,7 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 			err = r.requireRecords(slices.Concat(now, later))
 		}
 		if err == nil {
+			r.scheduler.Incomplete = len(b.results)+len(b.awaited) > 0
 			r.stages(ctx, now, later)
 			b.collected.take(b.last, len(b.done), b.late.reads) // a run that stops has not reported its last stage
 			b.checkStoppedStage(ctx)

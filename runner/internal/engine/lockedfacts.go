@@ -11,14 +11,14 @@ import (
 )
 
 // Which locks a run needs depends on its play, and so on facts. A host is therefore asked for those even if another
-// run has its lock, and that run may change them. So a run that has found a lock held asks again once it has them all.
+// run has its lock, or takes it later. So a run that has met another asks again once it has all locks, and builds the
+// play from the new facts. Where it cannot, a value that has changed fails its host; see converge/host_premises.go.
 
 // gathered is what the run has asked its hosts.
 type gathered struct {
-	needs    []recipes.Need
-	hadWork  map[string]bool // the hosts whose lock an earlier stage has needed, including delegates
-	refusals int             // those of [converge.Fleet.Refusals] that it has made up for
-	changed  bool            // the next build has other facts than the last, because of another run
+	needs   []recipes.Need
+	hadWork map[string]bool // the hosts whose lock an earlier stage has needed, including delegates
+	changed bool            // the next build has other facts than the last, because of another run
 }
 
 // forgetChangedHosts precedes a build. A fact shows the state before the run's own changes, so a host
@@ -36,7 +36,7 @@ func (g *gathered) explain(err error) error {
 	if err == nil || !changed {
 		return err
 	}
-	return fmt.Errorf("the facts have changed while this run waited for a lock, so run it again; with the new ones: %w", err)
+	return fmt.Errorf("another run has changed the facts since this one read them, so run it again; with the new ones: %w", err)
 }
 
 var errFactsChanged = errors.New("the facts of the hosts have changed while this run waited for their locks, and a distributed run cannot replace its stages; run it again")
@@ -48,10 +48,13 @@ func (b *builder) afterLocks(ctx context.Context, waited bool) bool {
 			b.gathered.hadWork[h.Name] = true
 		}
 	}
-	refusals := b.run.fleet.Refusals()
-	metOtherRun := waited || refusals > b.gathered.refusals
-	b.gathered.refusals = refusals
-	if !metOtherRun || !b.refreshFacts(ctx) {
+	metOtherRun := waited || b.run.fleet.DoubtsFacts()
+	changed := metOtherRun && b.refreshFacts(ctx)
+	if !changed {
+		confirmed := b.run.fleet.ConfirmPremises(ctx)
+		if !confirmed { // the work of other hosts may go by that value, too
+			b.run.scheduler.Stop()
+		}
 		return true
 	}
 	if b.run.engine.share != nil {

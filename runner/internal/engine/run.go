@@ -46,6 +46,11 @@ func (e Engine) start(ctx context.Context) *run {
 	}
 	shells := session.Config{Dialer: e.Dialer, Events: r.events, Timing: e.Timing, DialTimeout: cmp.Or(max(e.DialTimeout, 0), DefaultDialTimeout)}
 	shells.StopIfKilled = program.BuildOf(ctx).StopIfKilled
+	shells.Look = !e.Check || e.Premises != nil
+	var premises Premises
+	if e.Premises != nil && !e.Check {
+		premises = *e.Premises
+	}
 	if e.Patient { // the user can interrupt again
 		shells.InstallWait = context.Background()
 	}
@@ -61,7 +66,7 @@ func (e Engine) start(ctx context.Context) *run {
 		Events: r.events, Timing: e.Timing, Check: e.Check, Forks: e.forks(), Tries: e.Tries, LockWait: e.LockWait,
 		TaskTimeout: e.TaskTimeout, FactTimeout: e.FactTimeout, Limit: e.Limit, LimitText: e.LimitText, Approve: e.Approve, NoLookahead: e.NoLookahead,
 		Planned: e.Planned, Consent: e.Consent, Moved: e.Moved, Delegated: e.Delegated, Defined: e.Defined,
-		DriftOnly: e.DriftOnly, StrictCheck: e.StrictCheck, Peers: peers, HostRecord: e.HostRecord,
+		DriftOnly: e.DriftOnly, StrictCheck: e.StrictCheck, Premises: premises, Peers: peers, HostRecord: e.HostRecord,
 		Lockout: r.protection(), Book: e.book(),
 		LoginOf: func(h inventory.Host) hostrecord.Login { return r.sessions.LoginOf(ctx, h) },
 	})
@@ -157,6 +162,9 @@ func (r *run) working(stages []*recipes.Stage) (hosts []*converge.Host) {
 }
 
 func (r *run) close() {
+	if e := r.engine; e.Premises != nil && e.Check {
+		*e.Premises = r.fleet.Premises()
+	}
 	r.fleet.Close()
 	r.sessions.Close()
 	r.events.Mask.Refresh() // for Engine.Learned

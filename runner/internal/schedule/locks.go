@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"time"
@@ -60,8 +61,9 @@ func (d lockNeeds) add(part *converge.Part, standby bool) {
 // another run has had one of the locks.
 func (s *Scheduler) lock(ctx context.Context, stages []*stage) (waited bool) {
 	d := lockNeedsOf(stages)
+	s.keepLocks(d.required)
 	s.Fleet.Barrier()
-	s.Fleet.Locally(converge.Forks, s.Fleet.Hosts(), func(h *converge.Host) { h.Lock.Require(d.required[h]) })
+	s.Fleet.Locally(converge.Forks, s.Fleet.Hosts(), func(h *converge.Host) { h.Lock.Require(d.required[h] || s.kept[h]) })
 	if s.Fleet.Check() {
 		return false
 	}
@@ -81,6 +83,16 @@ func (s *Scheduler) lock(ctx context.Context, stages []*stage) (waited bool) {
 	}
 	s.rejectAliases(ctx, hosts, d)
 	return conflict
+}
+
+// keepLocks has the hosts keep their locks for as long as the play is incomplete.
+func (s *Scheduler) keepLocks(hosts map[*converge.Host]bool) {
+	if !s.Incomplete || s.kept == nil {
+		s.kept = map[*converge.Host]bool{}
+	}
+	if s.Incomplete {
+		maps.Copy(s.kept, hosts)
+	}
 }
 
 func (s *Scheduler) anyDiffers(hosts []*converge.Host) bool {
@@ -140,9 +152,10 @@ func (s *Scheduler) requiredBy(stages []*stage, later []*recipes.Stage) map[*con
 
 // unlock releases the locks that are not required.
 func (s *Scheduler) unlock(required map[*converge.Host]bool) {
+	needed := func(h *converge.Host) bool { return required[h] || s.kept[h] }
 	// A standby that takes over may also need more locks, for its delegates.
-	changed := filter(s.Fleet.Hosts(), func(h *converge.Host) bool { return h.Lock.Required() != required[h] })
-	s.Fleet.Locally(converge.Forks, changed, func(h *converge.Host) { h.Lock.Require(required[h]) })
+	changed := filter(s.Fleet.Hosts(), func(h *converge.Host) bool { return h.Lock.Required() != needed(h) })
+	s.Fleet.Locally(converge.Forks, changed, func(h *converge.Host) { h.Lock.Require(needed(h)) })
 }
 
 // rejectAliases fails a host that is the same machine as another one and has a

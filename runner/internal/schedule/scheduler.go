@@ -20,6 +20,10 @@ type Scheduler struct {
 	MaxFail  recipes.Size
 	LockWait time.Duration
 
+	// Incomplete says that the play may get more stages than Run is given. Those may go by what the run has read
+	// from any host, so no host gives up its lock.
+	Incomplete bool
+
 	// Locked, if not nil, is called once Run has the locks for its stages, unless the run has stopped. Waited says
 	// that another run has had one. If it returns false, Run withdraws all stages, whose hosts keep their locks.
 	Locked func(ctx context.Context, waited bool) bool
@@ -37,6 +41,8 @@ type Scheduler struct {
 	lockedBy     string   // the host whose lock the run did not get, if that stopped it
 	counted      sync.Map // the hosts whose failure some stage has counted
 	failedStages []string // stages that failed on all their hosts without stopping the run, until a warning says so
+
+	kept map[*converge.Host]bool // whose locks an incomplete play has needed
 
 	last *stage        // that has started; may be nil
 	undo automaticUndo // for tests; nil means Fleet

@@ -26,7 +26,6 @@ type lockState struct {
 	id      string   // see [Status.LockID]
 	evict   string   // a dead run whose shells the next shell kills
 	evicted []string // each run is tried once
-	refused int      // see [Status.Refusals]
 	turn    turn
 	spare   bool // see [wire.Options.Spare]
 
@@ -42,10 +41,12 @@ func (s *Session) SetLock(l Lock) {
 
 func (s *Session) shellOptions() wire.Options {
 	o, l := wire.Options{State: s.host.Connection.State, OneShot: s.isOneShot}, &s.lock
+	o.Run = s.manager.id
 	if !l.want.Take {
+		o.Look = s.cfg.Look && !s.isOneShot
 		return o
 	}
-	o.Owner, o.Run, o.Scope, o.LockWait = s.manager.owner, s.manager.id, l.want.Scope, l.want.Wait
+	o.Owner, o.Scope, o.LockWait = s.manager.owner, l.want.Scope, l.want.Wait
 	o.Within = s.manager.within
 	o.Spare = l.spare
 	if IsControlNode(s.host) {
@@ -86,7 +87,6 @@ func (s *Session) canRetry(err error) bool {
 	}
 	if l.want.Optional {
 		l.want = Lock{Scope: l.want.Scope}
-		l.refused++
 		return true
 	}
 	for _, run := range e.Runs {

@@ -13,6 +13,8 @@ type machine struct {
 	mu      sync.Mutex
 	left    sync.Cond
 	running []*use
+
+	lastVisitor string // see [machine.visitor]
 }
 
 // access says what may run at the same time as a batch, provided that their claims do not conflict.

@@ -41,6 +41,9 @@ type Config struct {
 	// If it is nil, that is stopped like any other program.
 	InstallWait context.Context
 
+	// Look has shells that take no lock find out its [Visitor].
+	Look bool
+
 	// StopIfKilled has a host stop a long script if this process dies; see [shell.standBy].
 	StopIfKilled bool
 }

@@ -92,9 +92,13 @@ func (s *Session) do(ctx context.Context, b Batch, each func(Result)) error {
 			b.Watch = true
 		}
 		began := false
+		opens := s.shell.lacksLock()
 		records := recordFilter{batch: &b, each: each, retry: !s.lock.unrecorded}
 		err := s.shell.dispatch(ctx, s.host.Name, &b, &s.manager.chains, func(r Result) { began = true; records.take(r) })
 		s.warnOfShortage()
+		if opens {
+			s.noteVisitor()
+		}
 		if err == nil && len(b.Chain)+len(b.Scripts) > 0 {
 			s.lock.unrecorded = records.failed
 			s.shell.login.outdated = s.shell.login.outdated || records.failed

@@ -25,6 +25,7 @@ type Session struct {
 	lock lockState
 	kept []*Session // the login's other accounts; see [Session.Redirect]
 
+	visits map[Account]visits
 	pinned bool // see [Session.Pin]
 }
 
@@ -58,7 +59,6 @@ type Status struct {
 	LockID    string // the same for all names of one machine; empty if unknown
 	BootID    string // empty until the shell has responded
 	Responded bool   // an earlier shell did, so a host that is now unreachable is lost
-	Refusals  int    // how often a shell has gone on without an optional lock
 	Trips     int    // batches sent by all shells
 
 	Answered time.Time // when the shell finished its last batch; zero if it is known to be gone
@@ -69,7 +69,7 @@ type Status struct {
 func (s *Session) Status() Status {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	st := Status{LockID: s.lock.id, Refusals: s.lock.refused, Responded: s.past.responded, Trips: s.past.trips}
+	st := Status{LockID: s.lock.id, Responded: s.past.responded, Trips: s.past.trips}
 	if open := s.shell; open != nil {
 		st.Open, st.Lock, st.BootID = true, open.lock, open.wire.Boot()
 		st.Locked = open.lock.Take && open.wire.Trips > 0 && open.broken == nil

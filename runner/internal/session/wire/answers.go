@@ -150,10 +150,13 @@ func (a *answers) opening(o Options) error {
 		return err
 	}
 	a.session.hello(f[1:])
-	if o.Owner == "" {
-		return nil
+	switch {
+	case o.Owner != "":
+		return a.lock(o)
+	case o.Look:
+		return a.look()
 	}
-	return a.lock(o)
+	return nil
 }
 
 // lock takes the outcome of an attempt at the lock.

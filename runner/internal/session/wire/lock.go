@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -10,8 +11,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// What the end mark of the lock says. Standard output has the identity of the
-// lock, and then the state directory, or if the lock is held a line for each holder.
+// What the end mark of the lock says. Standard output has the identity of the lock with its [Visitor],
+// and then the state directory, or if the lock is held a line for each holder.
 const (
 	lockTaken   = 0
 	lockHeld    = 1
@@ -72,7 +73,7 @@ _hold() {
   else
     _s=$(eval "exec flock -n $1 $1>&$1" 2>&1)
     case $?$_s in
-      0*) _line >"$2" || return 4 ;;
+      0*) _first "$@" || return 4 ;;
       1) _joins "$2" "$3" || return 1 ;;
       *) printf '%%s\n' "$_s" >&2; return 3 ;;
     esac
@@ -82,6 +83,7 @@ _hold() {
   [ -n "$_mine" ] || _line >>"$2" || return 4
 }
 _line() { printf '%%s\t%%s\t%%s\t%%s\t%%s\n' "$_owner" "$_group" "$_run" "$_pgid" $$; }
+_first() { [ "$1" != 9 ] || _visited "$2"; _line >"$2"; }
 _joins() {
   _mine= _ok=1
   while IFS=$_tab read -r _o _g _r _p _i; do
@@ -151,7 +153,7 @@ _announce() {
   [ /proc/$$/fd/"$1" -ef "$2" ] || { echo "the host has neither flock nor /proc; hosts must run Linux" >&2; return 3; }
   true >"$2.$$" || return 4
   for _s in "$2".[0-9]*; do [ -e /proc/"${_s##*.}" ] || rm -f "$_s"; done
-  if ! _announced "$@"; then _line >"$2" || return 4; return 0; fi
+  if ! _announced "$@"; then _first "$@" || return 4; return 0; fi
   _n=
   while IFS=$_tab read -r _o _g _r _p _i; do
     [ "$_g" = "$3" ] || [ "$_r" = "$_run" ] || continue
@@ -198,7 +200,7 @@ _lock() {
   done
   _ends "$_disk"
   ! _spared || _ends "$_spare"
-  _now; _until=$((_t+%[6]d)) _tries=0 _naps=0 _id= _h=
+  _now; _until=$((_t+%[6]d)) _tries=0 _naps=0 _id= _h= _visitor=
   while :; do
     if _jobless; then
       umask 077; _try; _rc=$?; umask 022
@@ -211,7 +213,8 @@ _lock() {
     if [ $_t -ge $_until ] && [ $_naps -gt 3 ]; then printf '%%s\n' "${_id:--}" "$_h"; return 1; fi
     _nap || return 3
   done
-  printf '%%s\n' "${_id:--}" "$hrun_state"
+  case $_rc in 0 | 5) _visited "$_lock" ;; esac
+  printf '%%s\n' "${_id:--}$_tab$_visitor" "$hrun_state"
   return $_rc
 }
 `
@@ -239,10 +242,6 @@ func lockProgram(o Options) string {
 			ends += "\n" + stopJobs + "stop_jobs " + sh.Quote(o.Ends.Run)
 		}
 	}
-	run := o.Run
-	if run == "" {
-		run = o.Owner
-	}
 	wait := int64(o.LockWait / time.Second)
 	if o.LockWait > 0 {
 		wait++ // whole seconds are all that the shell counts
@@ -255,7 +254,7 @@ func lockProgram(o Options) string {
 	if o.Spare {
 		try = onDiskOrSpare
 	}
-	return jobRuns + fmt.Sprintf(lock, sh.Quote(run), sh.Quote(o.Owner), sh.Quote(o.Scope), scoped, ends, wait, sh.Quote(within), len(o.Within), try) + o.takeLock()
+	return jobRuns + noteVisitor + fmt.Sprintf(lock, sh.Quote(cmp.Or(o.Run, o.Owner)), sh.Quote(o.Owner), sh.Quote(o.Scope), scoped, ends, wait, sh.Quote(within), len(o.Within), try) + o.takeLock()
 }
 
 // RunOf returns the run that a shell belongs to, from the text of a lock that it holds, or "".
@@ -279,6 +278,8 @@ func (o Options) lockTime() time.Duration {
 // locked is the outcome of the lock.
 func (s *Session) locked(status int, stdout, stderr string) error {
 	id, rest, _ := strings.Cut(stdout, "\n")
+	id, visitor, _ := strings.Cut(id, "\t")
+	s.visitor = Visitor{Shell: strings.TrimSpace(visitor)}
 	if id != "-" && s.Boot() != "" {
 		s.lock = s.Boot() + " " + id
 	}

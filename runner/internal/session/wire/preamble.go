@@ -17,6 +17,7 @@ type Options struct {
 	OneShot bool   // the shell serves one batch for the shell of another user; see [oneShotState]
 	Owner   string // who takes the lock, for others to read; empty takes no lock
 	Run     string // the run, one line: its sessions share the lock; empty means Owner
+	Look    bool   // a shell that takes no lock finds out its [Visitor]
 
 	// Scope, if not empty, lets runs with other scopes work on the machine at the
 	// same time. It is a part of a file's name.
@@ -133,8 +134,11 @@ func (o Options) program(nonce string, at time.Time) string {
 		state = "hrun_state=\n" + runas.DefaultState
 	}
 	program := fmt.Sprintf(preamble, nonce, at.Unix(), marking, state)
-	if o.Owner != "" {
+	switch {
+	case o.Owner != "":
 		program += lockProgram(o) + string(atomicwrite.Recover)
+	case o.Look:
+		program += "_run=" + sh.Quote(o.Run) + "\n" + look
 	}
 	return program
 }

@@ -52,6 +52,7 @@ type Session struct {
 	boot    string
 
 	lock     string    // see [Session.Lock]
+	visitor  Visitor   // see [Session.Visitor]
 	yielded  bool      // see [Session.Yield]
 	shortage *Shortage // may be nil
 }

@@ -1,0 +1,265 @@
+package runner_test
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// In these tests, a run reads the members of host a and adds bob to them. In between, another one may add alice.
+
+const premiseChanged = "another run has worked on the host since this one read it"
+
+// members returns a lab with the hosts a and b. An earlier run has left its line in the lock of a.
+func members(t *testing.T) *lab {
+	l := newLab(t, "a", "b")
+	l.setMembers("root")
+	return l
+}
+
+func (l *lab) readMembers() sh.Script { return sh.Cmd("cat", l.path("a", "members")) }
+
+// writeMembers returns a role without a probe, so that no guard can notice the other run.
+func (l *lab) writeMembers(all string) recipes.Role {
+	return asRole(func(h *recipes.Host) {
+		h.Do(command.Run{Name: "write the members", Script: sh.Cmd("printf", "%s", all) + " >" + sh.Word(l.path("a", "members"))})
+	})
+}
+
+func (l *lab) trySettingMembers(all string) error {
+	_, err := l.apply(l.t.Context(), runner.Options{}, func(p *recipes.Play) error {
+		p.Stage("set", l.host[:1], l.writeMembers(all))
+		return nil
+	})
+	return err
+}
+
+// setMembers is a whole run.
+func (l *lab) setMembers(all string) {
+	err := l.trySettingMembers(all)
+	if err != nil {
+		l.t.Errorf("the other run: %v", err)
+	}
+}
+
+// addBobByFact reads the members before it has a stage, and so without the lock. It calls meanwhile, which
+// may be nil, when it first knows them.
+func (l *lab) addBobByFact(meanwhile func()) recipe {
+	var first sync.Once
+	return func(p *recipes.Play) error {
+		all, known := p.Fact(l.host[0], "members", l.readMembers())
+		if !known {
+			return nil
+		}
+		if meanwhile != nil {
+			first.Do(meanwhile)
+		}
+		p.Stage("add", l.host[:1], l.writeMembers(all+"+bob"))
+		return nil
+	}
+}
+
+func (l *lab) expectMembers(want string, err error, refused bool) {
+	l.t.Helper()
+	if got := l.read("a", "members"); got != want || (err != nil) != refused || refused && !strings.Contains(err.Error(), premiseChanged) {
+		l.t.Errorf("the members are %q, want %q; error: %v", got, want, err)
+	}
+}
+
+func TestFactIsReadAgainAfterARunThatNobodyHasWaitedFor(t *testing.T) {
+	t.Parallel()
+	for name, newLab := range map[string]func(*testing.T) *lab{
+		"on a host with a lock file": members,
+		"on a new host": func(t *testing.T) *lab {
+			l := newLab(t, "a")
+			l.write("a", "members", "root")
+			return l
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t)
+			_, err := l.apply(t.Context(), runner.Options{}, l.addBobByFact(func() { l.setMembers("root+alice") }))
+			l.expectMembers("root+alice+bob", err, false)
+		})
+	}
+}
+
+func TestFactIsReadAgainAfterARunThatWasUnderway(t *testing.T) {
+	t.Parallel()
+	l := members(t)
+	read, otherEnded, ended := make(chan struct{}), make(chan struct{}), make(chan error)
+	l.while("a", func() {
+		go func() {
+			_, err := l.apply(t.Context(), runner.Options{}, l.addBobByFact(func() { close(read); <-otherEnded }))
+			ended <- err
+		}()
+		<-read
+		l.write("a", "members", "root+alice")
+	})
+	close(otherEnded)
+	l.expectMembers("root+alice+bob", <-ended, false)
+}
+
+func TestFactIsReadAgainIfAnotherNameOfTheMachineIsLockedFirst(t *testing.T) {
+	t.Parallel()
+	l := members(t)
+	l.host[1].Connection.State = l.host[0].Connection.State
+	addAlice := sync.OnceFunc(func() { l.setMembers("root+alice") })
+	_, err := l.apply(t.Context(), runner.Options{Forks: 1}, func(p *recipes.Play) error {
+		all, known := p.Fact(l.host[1], "members", l.readMembers())
+		if known {
+			addAlice()
+			p.Stage("first", l.host[:1], asRole(func(h *recipes.Host) { h.Do(l.word("a", "x", "1")) }))
+			p.Stage("add", l.host[1:], l.writeMembers(all+"+bob"))
+		}
+		return nil
+	})
+	l.expectMembers("root+alice+bob", err, false)
+}
+
+func TestEarlierRunCostsNoSecondReading(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a")
+	l.write("a", "members", "root")
+	state := filepath.Join(l.dir, "state-a")
+	err := errors.Join(os.MkdirAll(state, 0o700), os.WriteFile(filepath.Join(state, "lock"), []byte("ann\tR\tR\t99999999\t99999999\n"), 0o600))
+	if err != nil {
+		t.Fatal(err)
+	}
+	summary, err := l.apply(t.Context(), runner.Options{}, l.addBobByFact(nil))
+	if got := summary.Hosts["a"].Trips; err != nil || got != 3 {
+		t.Errorf("%d round trips, want one each for the fact, the lock and the change: %v", got, err)
+	}
+}
+
+func TestResultOfAReadOnlyStageIsConfirmed(t *testing.T) {
+	t.Parallel()
+	for other, want := range map[string]string{"root+alice": "root+alice", "root": "root+bob"} {
+		t.Run("the other run writes "+other, func(t *testing.T) {
+			l := members(t)
+			otherRun := sync.OnceFunc(func() { l.setMembers(other) })
+			_, err := l.apply(t.Context(), runner.Options{}, func(p *recipes.Play) error {
+				var read recipes.Step
+				p.Stage("read", l.host[:1], asRole(func(h *recipes.Host) {
+					read = h.Task(command.Read{Name: "members", Script: l.readMembers()})
+				})).SetReadOnly(true)
+				all, known := p.Result(read)
+				if known {
+					otherRun()
+					p.Stage("copy", l.host[1:], asRole(func(h *recipes.Host) { h.Do(l.word("b", "copy", all.Stdout)) }))
+					p.Stage("add", l.host[:1], l.writeMembers(all.Stdout+"+bob"))
+				}
+				return nil
+			})
+			refused := other == want
+			l.expectMembers(want, err, refused)
+			if refused {
+				l.expectNoFile("b", "copy")
+			}
+		})
+	}
+}
+
+func TestFactOfASavedPlanIsConfirmed(t *testing.T) {
+	t.Parallel()
+	for other, want := range map[string]string{"root+alice": "root+alice", "root": "root+bob"} {
+		t.Run("the other run writes "+other, func(t *testing.T) {
+			l := members(t)
+			destructive := func(p *recipes.Play) error {
+				err := l.addBobByFact(nil)(p)
+				for _, s := range p.Stages {
+					s.Confirm = "replaces the members"
+				}
+				return err
+			}
+			// The question comes between the comparison with the plan and the run.
+			client := l.client(runner.Options{Confirm: func(context.Context, []string) error { return l.trySettingMembers(other) }})
+			saved, _, err := recipes.Must(client.Prepare(t.Context(), recipe(destructive))).Plan(t.Context())
+			if err != nil {
+				t.Fatal(err)
+			}
+			_, err = recipes.Must(client.Prepare(t.Context(), recipe(destructive))).ApplyPlan(t.Context(), saved)
+			l.expectMembers(want, err, other == want)
+		})
+	}
+}
+
+// threeStages reads and changes a, works on b, and then writes the members of a.
+func (l *lab) threeStages(p *recipes.Play) error {
+	all, known := p.Fact(l.host[0], "members", l.readMembers())
+	if !known {
+		return nil
+	}
+	for _, h := range l.host {
+		var step recipes.Step
+		p.Stage("work on "+h.Name, []inventory.Host{h}, asRole(func(h *recipes.Host) { step = h.Task(l.word(h.Name, "on-"+h.Name, "1")) }))
+		_, known = p.Result(step)
+		if !known {
+			return nil
+		}
+	}
+	p.Stage("add", l.host[:1], l.writeMembers(all+"+bob"))
+	return nil
+}
+
+func TestHostStaysLockedUntilThePlayIsComplete(t *testing.T) {
+	t.Parallel()
+	l := members(t)
+	var other error
+	meanwhile := once(changed("cell on-b"), func() { other = l.trySettingMembers("root+alice") })
+	_, err := l.apply(t.Context(), runner.Options{Reporter: report.Func(meanwhile)}, l.threeStages)
+	l.expectMembers("root+bob", err, false)
+	if !errors.As(other, new(*runner.LockedError)) {
+		t.Errorf("the other run: %v", other)
+	}
+}
+
+// killHolder ends the shell that has the lock of a, as a lost connection would.
+func (l *lab) killHolder() {
+	text, _ := os.ReadFile(filepath.Join(l.dir, "state-a", "lock"))
+	fields := strings.Fields(string(text))
+	pid, err := strconv.Atoi(fields[len(fields)-1])
+	if err == nil {
+		err = syscall.Kill(pid, syscall.SIGKILL)
+	}
+	if err != nil {
+		l.t.Error(err)
+	}
+}
+
+func TestFactIsConfirmedAfterALostConnection(t *testing.T) {
+	t.Parallel()
+	for other, want := range map[string]string{"root+alice": "root+alice", "root": "root+bob"} {
+		t.Run("the other run writes "+other, func(t *testing.T) {
+			l := members(t)
+			opts := runner.Options{Reporter: report.Func(once(changed("cell x"), func() {
+				l.killHolder()
+				l.setMembers(other)
+			}))}
+			opts.Hurry(time.Millisecond)
+			_, err := l.apply(t.Context(), opts, func(p *recipes.Play) error {
+				all, known := p.Fact(l.host[0], "members", l.readMembers())
+				if known {
+					p.Stage("first", l.host[1:], asRole(func(h *recipes.Host) { h.Do(l.word("b", "x", "1")) }))
+					p.Stage("add", l.host[:1], l.writeMembers(all+"+bob"))
+				}
+				return nil
+			})
+			l.expectMembers(want, err, other == want)
+		})
+	}
+}
