@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
-	"strconv"
 	"strings"
 	"text/template"
 
@@ -14,22 +13,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
-// functions returns the template functions, apart from those of a [watch]. The package documentation
-// lists them. The value comes last, so that it can be piped in.
-func functions() template.FuncMap {
-	return template.FuncMap{
-		"default": orDefault,
-		"indent":  indent,
-		"nindent": func(width int, text string) string { return "\n" + indent(width, text) },
-		"replace": func(from, to, text string) string { return strings.ReplaceAll(text, from, to) },
-		"lower":   strings.ToLower,
-		"upper":   strings.ToUpper,
-		"trim":    strings.TrimSpace,
-		"toJson":  toJSON,
-		"toYaml":  toYAML,
-	}
-}
-
 // pointee follows a pointer that package fmt would print as an address, as {{.P}} does.
 func pointee(value any) any {
 	switch value.(type) {
@@ -37,14 +20,20 @@ func pointee(value any) any {
 		return value
 	}
 	v := reflect.ValueOf(value)
-	if v.Kind() != reflect.Pointer || v.IsNil() {
-		return value
-	}
-	switch v.Elem().Kind() {
-	case reflect.Struct, reflect.Array, reflect.Slice, reflect.Map:
+	if v.Kind() != reflect.Pointer || v.IsNil() || isComposite(v.Elem()) {
 		return value
 	}
 	return pointee(v.Elem().Interface())
+}
+
+// isComposite reports whether package fmt follows a pointer to the value.
+func isComposite(v reflect.Value) bool {
+	kind := v.Kind()
+	return kind == reflect.Struct || kind == reflect.Array || kind == reflect.Slice || kind == reflect.Map
+}
+
+func isStringer(t reflect.Type) bool {
+	return t.Implements(reflect.TypeFor[fmt.Stringer]()) || t.Implements(reflect.TypeFor[error]())
 }
 
 func pointees(values []any) []any {
@@ -58,20 +47,12 @@ func pointees(values []any) []any {
 // aboutPointer matches a format with %p or %T.
 var aboutPointer = lazyregexp.New(`%[^a-zA-Z%]*[pT]`)
 
-func isAboutPointer(format string) bool {
-	return aboutPointer().MatchString(strings.ReplaceAll(format, "%%", ""))
-}
-
 // operands is like [pointees], unless the format asks for an address or a type.
 func operands(format string, values []any) []any {
-	if isAboutPointer(format) {
+	if aboutPointer().MatchString(strings.ReplaceAll(format, "%%", "")) {
 		return values
 	}
 	return pointees(values)
-}
-
-func quote(value any) (string, error) {
-	return formatted(strconv.Quote(fmt.Sprint(pointee(value))), []any{value})
 }
 
 // orDefault treats a pointer as an optional value, so that false and 0 can be set.
@@ -95,18 +76,6 @@ func indent(width int, text string) string {
 		b.WriteString(line)
 	}
 	return b.String()
-}
-
-func join(separator string, list any) (string, error) {
-	items, err := itemsOf(list)
-	if err != nil {
-		return "", err
-	}
-	texts := make([]string, len(items))
-	for i, item := range items {
-		texts[i] = fmt.Sprint(pointee(item))
-	}
-	return strings.Join(texts, separator), noSecret(list)
 }
 
 func itemsOf(list any) ([]any, error) {

@@ -4,23 +4,14 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 	"text/template"
 	"text/template/parse"
 
 	"github.com/hrun-dev/hrun/internal/secret"
-)
-
-// Neither a secret nor nil prints its value. The text that takes its place may also be ordinary data, so a template
-// that has printed such a text, or has formatted either, is executed again, with a test in every action.
-
-// What fmt and text/template print for nil.
-const (
-	nilText     = "<nil>"
-	noValueText = "<no value>"
 )
 
 // placeholderError reports an action that prints a placeholder instead of a value.
@@ -31,158 +22,224 @@ type placeholderError struct {
 
 func (e *placeholderError) Error() string { return e.problem }
 
-const (
-	isSecret = "the value is a secret and would be written as " + secret.Placeholder + ": call its Reveal method"
-	isNil    = "the value is nil: set it, or guard it with if, with or default"
-)
-
-// hasPlaceholder reports whether the text may contain what a secret or nil prints.
-func hasPlaceholder(text string) bool {
-	text = strings.ToLower(text)
-	return strings.Contains(text, secret.Placeholder) || strings.Contains(text, nilText) || strings.Contains(text, noValueText)
-}
-
-// findPlaceholder returns a [TemplateError] for the action that has printed a placeholder, or
-// nil if that came from elsewhere. It rewrites t, which must not be reused.
-func findPlaceholder(t *template.Template, name string, data any) error {
-	w := watch{refusesSecrets: true}
-	t.Funcs(w.functions()).Funcs(template.FuncMap{beginFunction: w.begin, testFunction: w.printable})
-	for _, part := range t.Templates() {
-		if part.Tree != nil {
-			addTests(part.Tree, part.Root)
-		}
+// execute runs a template that [addTests] has rewritten. It changes the functions of t.
+func execute(t *template.Template, data any) (string, error) {
+	w := &watch{flawed: map[any][]flaw{}}
+	t.Funcs(w.functions()).Funcs(template.FuncMap{beginFunction: w.begin, testFunction: w.output})
+	var b strings.Builder
+	err := t.Execute(&b, data)
+	if err == nil {
+		return b.String(), nil
 	}
-	err := t.Execute(io.Discard, data)
+	e := templateError(t.Name(), err)
 	found, ok := errors.AsType[*placeholderError](err)
-	if !ok {
-		return nil
+	if ok {
+		e.At, e.cause = cmp.Or(found.action, e.At), found.problem
 	}
-	e := templateError(name, err)
-	e.At, e.cause = cmp.Or(found.action, e.At), found.problem
-	return e
+	return "", e
 }
 
-// watch has the functions that turn a value into text, and follows them in one execution. A nil one follows nothing.
+// watch follows the texts with flaws through one execution. Such a text is an error only once it is printed,
+// since a template may just compare it, or replace the mark.
 type watch struct {
-	refusesSecrets bool
-	fromSecret     bool     // a function has been given one
-	fromNil        []string // no error by themselves, since a template may only compare them
+	flawed map[any][]flaw // by [identity]
+	recent []flaw         // of the current action, where a method or slice may have made another text from them
 }
 
-func (w *watch) functions() template.FuncMap {
-	formatting := func(format func(...any) string) func(...any) (string, error) {
-		return func(values ...any) (string, error) { return w.made(format(pointees(values)...), values) }
-	}
-	// Unlike those of text/template, these do not print the address of an optional value.
-	return template.FuncMap{
-		"printf": func(format string, values ...any) (string, error) {
-			text := fmt.Sprintf(format, operands(format, values)...)
-			if isAboutPointer(format) || strings.Contains(format, "%[") { // it may not print every value
-				values = slices.DeleteFunc(slices.Clone(values), printsNil)
-			}
-			return w.made(text, values)
-		},
-		"print":   formatting(fmt.Sprint),
-		"println": formatting(fmt.Sprintln),
-		"html":    formatting(template.HTMLEscaper),
-		"js":      formatting(template.JSEscaper),
-		"urlquery": func(values ...any) (string, error) {
-			if slices.ContainsFunc(values, hides) { // the output would not show its mask
-				return "", &placeholderError{problem: isSecret}
-			}
-			return w.made(template.URLQueryEscaper(values...), values)
-		},
-		"quote": func(value any) (string, error) {
-			text, err := quote(value)
-			w.note(text, []any{value})
-			return text, err
-		},
-		"join": func(separator string, list any) (string, error) {
-			text, err := join(separator, list)
-			items, _ := itemsOf(list) // join has the error
-			w.note(text, items)
-			return text, err
-		},
-	}
-}
+// identity tells a text from an equal one of another origin. It stays the same in a variable, and as the dot.
+func identity(text string) any { return reflect.ValueOf(text).UnsafePointer() }
 
-// made returns a text that a function has made from some values.
-func (w *watch) made(text string, values []any) (string, error) {
-	w.note(text, values)
-	if w != nil && w.refusesSecrets {
-		return formatted(text, values)
+// made returns a text that a function has made, and notes which of the flaws it shows. No template has
+// a use for the mask of a secret, so that is an error at once.
+func (w *watch) made(text string, flaws []flaw) (string, error) {
+	flaws = shownIn(text, flaws)
+	if len(flaws) == 0 {
+		return text, nil
 	}
+	if slices.ContainsFunc(flaws, func(f flaw) bool { return f.problem == isSecret }) {
+		return "", &placeholderError{problem: isSecret}
+	}
+	text = strings.Clone(text) // equal texts may share their memory
+	w.flawed[identity(text)] = flaws
+	w.recent = append(w.recent, flaws...)
 	return text, nil
 }
 
-func (w *watch) note(text string, values []any) {
-	if w == nil || text == "" {
-		return
+// inherited returns the flaws of those values that a function has made.
+func (w *watch) inherited(values ...any) (all []flaw) {
+	for _, value := range values {
+		text, _ := value.(string)
+		for _, f := range shownIn(text, w.flawed[identity(text)]) {
+			if !slices.Contains(all, f) {
+				all = append(all, f)
+			}
+		}
 	}
-	w.fromSecret = w.fromSecret || slices.ContainsFunc(values, hides)
-	if slices.ContainsFunc(values, w.showsNil) {
-		w.fromNil = append(w.fromNil, text)
+	return all
+}
+
+// derived is [watch.made] for a text that is made from other texts.
+func (w *watch) derived(text string, from ...any) (string, error) {
+	return w.made(text, w.inherited(from...))
+}
+
+// printed is [watch.made] for a text in which fmt has printed values in their default formats.
+func (w *watch) printed(text string, values ...any) (string, error) {
+	flaws := w.inherited(values...)
+	for _, value := range values {
+		flaws = append(flaws, printing{text: text, verb: 'v'}.flaws(value)...)
+	}
+	return w.made(text, flaws)
+}
+
+// functions returns the template functions. The package documentation lists them. The value comes last, so
+// that it can be piped in. Unlike those of text/template, they do not print the address of an optional value.
+func (w *watch) functions() template.FuncMap {
+	formatting := func(format func(...any) string) any {
+		return func(values ...any) (string, error) {
+			values = pointees(values)
+			return w.printed(format(values...), values...)
+		}
+	}
+	editing := func(edit func(string) string) any {
+		return func(text string) (string, error) { return w.derived(edit(text), text) }
+	}
+	encoding := func(encode func(any) (string, error)) any {
+		return func(value any) (string, error) {
+			text, err := encode(value)
+			if err != nil {
+				return "", err
+			}
+			return w.derived(text, value)
+		}
+	}
+	escaping := func(escape func(...any) string) any {
+		return func(values ...any) (string, error) { return w.escaped(escape, values) }
+	}
+	return template.FuncMap{
+		"print":    formatting(fmt.Sprint),
+		"println":  formatting(fmt.Sprintln),
+		"printf":   w.printf,
+		"html":     escaping(template.HTMLEscaper),
+		"js":       escaping(template.JSEscaper),
+		"urlquery": escaping(template.URLQueryEscaper),
+		"default":  orDefault,
+		"indent":   func(width int, text string) (string, error) { return w.derived(indent(width, text), text) },
+		"nindent":  func(width int, text string) (string, error) { return w.derived("\n"+indent(width, text), text) },
+		"join":     w.join,
+		"quote":    w.quote,
+		"replace":  w.replace,
+		"lower":    editing(strings.ToLower),
+		"upper":    editing(strings.ToUpper),
+		"trim":     editing(strings.TrimSpace),
+		"toJson":   encoding(toJSON),
+		"toYaml":   encoding(toYAML),
 	}
 }
 
-// showsNil reports whether a value is nil, or a text that a function has made from nil.
-func (w *watch) showsNil(value any) bool {
-	text, _ := value.(string)
-	text = strings.ToLower(text)
-	isPart := func(made string) bool {
-		return strings.Contains(text, strings.ToLower(made)) || strings.Contains(text, nilText)
-	}
-	return printsNil(value) || slices.ContainsFunc(w.fromNil, isPart)
+func (w *watch) printf(format string, values ...any) (string, error) {
+	values = operands(format, values)
+	text := fmt.Sprintf(format, values...)
+	return w.made(text, slices.Concat(flawsOfPrintf(text, format, values), w.inherited(values...), w.inherited(format)))
 }
 
-// isSuspicious reports whether the execution may have printed a placeholder that its output does not show.
-func (w *watch) isSuspicious() bool { return w.fromSecret || len(w.fromNil) > 0 }
+func (w *watch) quote(value any) (string, error) {
+	value = pointee(value)
+	return w.printed(strconv.Quote(fmt.Sprint(value)), value)
+}
+
+func (w *watch) replace(from, to, text string) (string, error) {
+	return w.derived(strings.ReplaceAll(text, from, to), to, text)
+}
+
+func (w *watch) join(separator string, list any) (string, error) {
+	items, err := itemsOf(list)
+	if err != nil {
+		return "", err
+	}
+	err = noSecret(list)
+	if err != nil {
+		return "", err
+	}
+	texts, sources := make([]string, len(items)), []any{separator}
+	for i, item := range pointees(items) {
+		texts[i], err = w.printed(fmt.Sprint(item), item)
+		if err != nil {
+			return "", err
+		}
+		sources = append(sources, texts[i])
+	}
+	return w.derived(strings.Join(texts, separator), sources...)
+}
+
+// escaped prints the values before it escapes them, since that changes the marks too.
+func (w *watch) escaped(escape func(...any) string, values []any) (string, error) {
+	reflected := make([]reflect.Value, len(values))
+	for i, value := range values {
+		reflected[i] = reflect.ValueOf(value)
+	}
+	text, err := w.asAction(reflected...)
+	if err != nil {
+		return "", err
+	}
+	flaws := w.inherited(text)
+	for i := range flaws {
+		flaws[i].mark = escape(flaws[i].mark)
+	}
+	return w.made(escape(text), flaws)
+}
+
+// asAction prints values as an action does.
+func (w *watch) asAction(values ...reflect.Value) (string, error) {
+	all := make([]any, len(values))
+	for i, v := range values {
+		var err error
+		all[i], err = w.printable(v)
+		if err != nil {
+			return "", err
+		}
+	}
+	return w.printed(fmt.Sprint(all...), all...)
+}
+
+// printable returns what text/template passes to fmt for a value.
+func (w *watch) printable(v reflect.Value) (any, error) {
+	for (v.Kind() == reflect.Pointer || v.Kind() == reflect.Interface) && !v.IsNil() {
+		v = v.Elem()
+	}
+	switch {
+	case !v.IsValid():
+		return w.made(noValueText, []flaw{{isNil, noValueText}})
+	case v.CanAddr() && !isStringer(v.Type()) && isStringer(v.Addr().Type()):
+		return v.Addr().Interface(), nil
+	}
+	return v.Interface(), nil
+}
 
 // begin precedes each action that prints something.
 func (w *watch) begin() string {
-	w.fromNil = nil
+	w.recent = nil
 	return ""
 }
 
-// printable returns the value of an action, or an error if that prints a placeholder.
-func (w *watch) printable(action string, value any) (any, error) {
-	switch {
-	case hides(value):
-		return nil, &placeholderError{isSecret, action}
-	case w.showsNil(value):
-		return nil, &placeholderError{isNil, action}
+// output returns the text of an action, or an error if that has a flaw. It takes a [reflect.Value] because
+// a copy of a field would lack the methods of its pointer.
+func (w *watch) output(action string, v reflect.Value) (string, error) {
+	text, err := w.asAction(v)
+	if err != nil {
+		return "", &placeholderError{err.Error(), action}
 	}
-	return value, nil
-}
-
-// printsNil is false for a type that prints its nil in another way, such as an empty list.
-func printsNil(value any) bool {
-	v := reflect.ValueOf(pointee(value))
-	isEmpty := v.Kind() == reflect.Pointer && v.IsNil() || v.Kind() == reflect.Slice && v.Len() == 0
-	return !v.IsValid() || isEmpty && fmt.Sprint(v.Interface()) == nilText
-}
-
-// formatted returns text, or an error if it contains a masked secret from
-// values.
-func formatted(text string, values []any) (string, error) {
-	if strings.Contains(text, secret.Placeholder) && slices.ContainsFunc(values, hides) {
-		return "", &placeholderError{problem: isSecret}
+	flaws := shownIn(text, w.recent)
+	if len(flaws) > 0 {
+		return "", &placeholderError{flaws[0].problem, action}
 	}
 	return text, nil
 }
 
-// hides reports whether value is or contains a secret. A plain string that
-// contains the mask does not count.
-func hides(value any) bool {
-	value = pointee(value)
-	v := reflect.ValueOf(value)
-	return strings.Contains(fmt.Sprint(value), secret.Placeholder) && (v.Kind() != reflect.String || !strings.Contains(v.String(), secret.Placeholder))
-}
-
-// The names of [watch.begin] and [watch.printable] in a template.
+// The names of [watch.begin] and [watch.output] in a template.
 const (
 	beginFunction = "_begin"
-	testFunction  = "_printable"
+	testFunction  = "_output"
 )
 
 // addTests rewrites the actions in a list that print something, at any depth. The list may be nil.

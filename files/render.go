@@ -22,8 +22,10 @@
 //
 // A pointer is an optional value, and functions use what it points to. It is an
 // error to print nil, which text/template would write as "<nil>" or "<no value>".
-// Guard such a value with if, with or default. hrun misses nil inside a list, a map
-// or a struct that is printed as a whole, and in a text that a variable holds.
+// Guard such a value with if, with or default. The same goes for nil in a list,
+// a map or a struct that is printed as a whole. It is also an error to print an
+// address, as for a list of pointers, or the result of a printf whose format
+// does not fit its values.
 package files
 
 import (
@@ -32,7 +34,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 	"sync"
 	"text/template"
 )
@@ -44,13 +45,15 @@ var embedded embed.FS
 // or a map.
 func Render(name string, data any) (string, error) {
 	name += ".tmpl"
-	if parsed, ok := builtIn()[name]; ok {
-		var b strings.Builder
-		if t, err := parsed(); err == nil && t.Execute(&b, data) == nil && !hasPlaceholder(b.String()) {
-			return b.String(), nil
-		}
+	parsed, ok := builtIn()[name]
+	if !ok {
+		return RenderFS(embedded, name, data) // for its error
 	}
-	return RenderFS(embedded, name, data) // to explain what is wrong, it modifies the template
+	t, err := parsed()
+	if err != nil {
+		return "", err
+	}
+	return execute(template.Must(t.Clone()), data)
 }
 
 // builtIn has the built-in templates, each parsed on first use. A play renders some many times.
@@ -58,7 +61,7 @@ var builtIn = sync.OnceValue(func() map[string]func() (*template.Template, error
 	all := map[string]func() (*template.Template, error){}
 	names, _ := fs.Glob(embedded, "*.tmpl") // the pattern is valid
 	for _, name := range names {
-		all[name] = sync.OnceValues(func() (*template.Template, error) { return parseFiles(embedded.ReadFile, name, nil, nil) })
+		all[name] = sync.OnceValues(func() (*template.Template, error) { return parseFiles(embedded.ReadFile, name, nil) })
 	}
 	return all
 })
@@ -90,8 +93,8 @@ func Text(name string) (string, error) {
 	return string(body), nil
 }
 
-func parseFiles(read func(string) ([]byte, error), name string, parts []string, w *watch) (*template.Template, error) {
-	t := template.New(name).Option("missingkey=error").Funcs(functions()).Funcs(w.functions())
+func parseFiles(read func(string) ([]byte, error), name string, parts []string) (*template.Template, error) {
+	t := template.New(name).Option("missingkey=error").Funcs(new(watch).functions())
 	for i, file := range append([]string{name}, parts...) {
 		source, err := read(file)
 		if err != nil {
@@ -105,23 +108,18 @@ func parseFiles(read func(string) ([]byte, error), name string, parts []string, 
 			return nil, templateError(file, err)
 		}
 	}
+	for _, part := range t.Templates() {
+		if part.Tree != nil {
+			addTests(part.Tree, part.Root)
+		}
+	}
 	return t, nil
 }
 
 func render(read func(string) ([]byte, error), name string, data any, parts []string) (string, error) {
-	var w watch
-	t, err := parseFiles(read, name, parts, &w)
+	t, err := parseFiles(read, name, parts)
 	if err != nil {
 		return "", err
 	}
-	var b strings.Builder
-	if err := t.Execute(&b, data); err != nil {
-		return "", templateError(name, err)
-	}
-	if hasPlaceholder(b.String()) || w.isSuspicious() {
-		if err := findPlaceholder(t, name, data); err != nil {
-			return "", err
-		}
-	}
-	return b.String(), nil
+	return execute(t, data)
 }
