@@ -18,6 +18,9 @@ func Walk(value any, visit func(Part) bool) {
 	walk(Part{Value: reflect.ValueOf(value)}, map[pointer]bool{}, visit)
 }
 
+// WalkInside is like [Walk] for the parts of a part. With it, visit can apply other rules there, or go on afterwards.
+func (p Part) WalkInside(visit func(Part) bool) { walkInside(p, map[pointer]bool{}, visit) }
+
 // pointer includes the type, because a struct and its first field have the same address.
 type pointer struct {
 	address uintptr
@@ -25,11 +28,13 @@ type pointer struct {
 }
 
 func walk(p Part, followed map[pointer]bool, visit func(Part) bool) {
-	v := p.Value
-	if !v.IsValid() || !visit(p) {
-		return
+	if p.Value.IsValid() && visit(p) {
+		walkInside(p, followed, visit)
 	}
-	switch v.Kind() {
+}
+
+func walkInside(p Part, followed map[pointer]bool, visit func(Part) bool) {
+	switch v := p.Value; v.Kind() {
 	case reflect.Interface:
 		walk(Part{Value: v.Elem(), Name: p.Name}, followed, visit)
 	case reflect.Pointer:
