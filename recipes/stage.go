@@ -96,6 +96,9 @@ func (p *Play) Stage(name string, hosts []inventory.Host, roles ...Role) *Stage 
 		for _, r := range roles {
 			h.addWork(func() error { return r.On(h) })
 		}
+		for _, end := range *program.StageEndsOf[Host](p.Context(), h.play, in.Name) {
+			h.addWork(func() error { return end(h) })
+		}
 		h.building = false
 		h.dropRolling()
 		h.merge()
