@@ -8,21 +8,18 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// added finds the files in a release that were not shipped. They stay, since they may be the only copy
+// added warns of the files in a release that were not shipped. They stay, since they may be the only copy
 // of some data, and a service that makes them would be restarted by every run.
 type added struct {
-	dir     string
-	shipped map[string]bool // by relative path; true for a directory
+	Dir     string
+	shipped map[string]bool `definition:"-" digest:"-"` // by relative path; true for a directory
 }
 
-// added returns the zero value, which finds nothing, for a release that is new or not built by this run.
 func (r rollout) added() added {
-	if r.Release != "" || !slices.Contains(r.found.present, r.to.name) {
-		return added{}
-	}
 	shipped := map[string]bool{".": true}
 	for name, e := range r.files.entries {
 		shipped[name] = e.mode == fs.ModeDir
@@ -30,14 +27,15 @@ func (r rollout) added() added {
 			shipped[parent] = true
 		}
 	}
-	return added{dir: r.dir(r.to.name) + filesDir, shipped: shipped}
+	return added{Dir: r.dir(r.to.name) + filesDir, shipped: shipped}
 }
 
-// list prints what is in the shipped directories. It does not enter an added one, which may be large.
-func (a added) list() sh.Script {
-	if a.dir == "" {
-		return ":"
-	}
+func (a added) String() string               { return "files added to " + a.Dir }
+func (added) Sample() (before, after string) { return "", "" }
+func (added) Effects(string) tasks.Effects   { return tasks.Effects{} }
+
+// Probe prints what is in the shipped directories. It does not enter an added one, which may be large.
+func (a added) Probe() sh.Script {
 	var dirs []string
 	for name, isDir := range a.shipped {
 		if isDir {
@@ -45,8 +43,8 @@ func (a added) list() sh.Script {
 		}
 	}
 	slices.Sort(dirs)
-	return sh.Cmd("test", "-d", a.dir) + ` || exit 0
-` + sh.Cmd("cd", a.dir) + ` || exit
+	return sh.Cmd("test", "-d", a.Dir) + ` || exit 0
+` + sh.Cmd("cd", a.Dir) + ` || exit
 set +f
 for d in ` + sh.Script(strings.Join(dirs, " ")) + `; do
 	for f in "$d"/* "$d"/.[!.]* "$d"/..?*; do
@@ -57,8 +55,7 @@ done`
 
 const maxNamed = 5
 
-// warning names the added files in the output of [added.list], or is "".
-func (a added) warning(listing string) string {
+func (a added) Plan(listing string) (c tasks.Change, err error) {
 	var names []string
 	for listed := range strings.SplitSeq(listing, "\x00") {
 		name := path.Clean(listed)
@@ -68,15 +65,16 @@ func (a added) warning(listing string) string {
 		}
 	}
 	if len(names) == 0 {
-		return ""
+		return c, nil
 	}
 	slices.Sort(names)
 	list := strings.Trim(fmt.Sprintf("%q", names[:min(len(names), maxNamed)]), "[]")
 	if len(names) > maxNamed {
 		list += fmt.Sprintf(" and %d more", len(names)-maxNamed)
 	}
-	return warning.LeftoverKept.Labelf("%s has files that were not shipped: %s; the next release will lack them, "+
-		"and they are removed with this one: ship them, move them to the service's data, or remove them", a.dir, list)
+	c.Warning = warning.LeftoverKept.Labelf("%s has files that were not shipped: %s; the next release will lack them, "+
+		"and they are removed with this one: ship them, move them to the service's data, or remove them", a.Dir, list)
+	return c, nil
 }
 
 // isByproduct reports whether a name is that of Python's cache, or of a write that hrun has not finished.

@@ -13,11 +13,11 @@ func TestAddedFilesAreNamedAndKept(t *testing.T) {
 		s.Directory = directory(t, fstest.MapFS{"large": {Data: make([]byte, 2<<20)}, ".hidden": {}})
 		s.Files["it's */b/c"] = ""
 	})
-	task := tasksOf[guard](t, healthyOnes(nameOn(t, "", s))+"same\n", s)[0]
+	task := tasksOf[added](t, healthyOnes(nameOn(t, "", s))+"same\n", s)[0]
 	for _, kind := range taskstest.Kinds() {
 		t.Run(kind, func(t *testing.T) {
 			h := taskstest.NewHost(t, kind, nil)
-			task.test, task.overrides, task.added.dir = "true", "true", h.Root+"/files"
+			task.Dir = h.Root + "/files"
 			for _, c := range []struct {
 				more []string
 				want string
@@ -28,7 +28,7 @@ func TestAddedFilesAreNamedAndKept(t *testing.T) {
 				{[]string{"x", "y", "z"}, `"x" "y" and 1 more; `},
 			} {
 				for _, name := range c.more {
-					taskstest.Files(map[string]string{"/" + name: ""})(t, task.added.dir)
+					taskstest.Files(map[string]string{"/" + name: ""})(t, task.Dir)
 				}
 				change, err := h.Plan(task)
 				if err != nil || !change.Empty() || (change.Warning == "") != (c.want == "") || !strings.Contains(change.Warning, c.want) {

@@ -11,7 +11,7 @@ import (
 
 // findConflicts prints "conflict" and a message for each thing on the host that is in the service's way.
 func (s Service) findConflicts() sh.Script {
-	return "name=" + sh.Word(s.Name) + "\n" + findOtherUnit() + findOverrides() + s.findOtherData()
+	return "name=" + sh.Word(s.Name) + "\n" + findOtherUnit() + s.findOtherData()
 }
 
 func findOtherUnit() sh.Script {
@@ -23,23 +23,6 @@ for unit in "/etc/systemd/system/$name.service" "$unit"; do
 	break
 done
 `
-}
-
-// forEachDropIn runs a script with each drop-in of $name in $f. systemd lists none for a unit that does not exist yet.
-func forEachDropIn(script sh.Script) sh.Script {
-	return `loaded=$(systemctl show --value -p DropInPaths "$name.service") || exit
-set +f
-for f in "/etc/systemd/system/$name.service.d"/*.conf $loaded; do
-	` + script + `
-done
-`
-}
-
-// findOverrides finds the drop-ins with which another program would run, and pass the health check.
-func findOverrides() sh.Script {
-	return forEachDropIn(`if grep -Eqs '^[[:space:]]*(ExecStart|WorkingDirectory)[[:space:]]*=' "$f"; then
-		echo "conflict $f sets ExecStart or WorkingDirectory, which would override every release: remove that, and use Command or Unit"
-	fi`)
 }
 
 var overridesState = lazyregexp.New(`(?m)^\s*(User|DynamicUser|StateDirectory)\s*=`)

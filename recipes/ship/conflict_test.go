@@ -20,10 +20,8 @@ func TestConflictsOnTheHost(t *testing.T) {
 		want, owner, unit string
 		files             fstest.MapFS
 	}{
-		{files: fstest.MapFS{unit: {Data: []byte(unitHeader)}, unit + ".d/a.conf": {Data: []byte("ExecStartPre=/a\n#ExecStart=\n")}}},
+		{files: fstest.MapFS{unit: {Data: []byte(unitHeader)}}},
 		{want: "not the unit of a release", files: fstest.MapFS{unit: {}}},
-		{want: "a.conf sets ExecStart", files: fstest.MapFS{unit + ".d/a.conf": {Data: []byte("ExecStart=\n")}}},
-		{want: "loaded.conf sets", files: fstest.MapFS{"loaded.conf": {Data: []byte(" WorkingDirectory = /srv\n")}}},
 		{want: "belongs to root", owner: "root", files: fstest.MapFS{data + ".db": {}}},
 		{owner: "app", files: fstest.MapFS{data + "db": {}}},
 		{owner: "root", files: fstest.MapFS{data + "lost+found": {}}},
@@ -31,7 +29,7 @@ func TestConflictsOnTheHost(t *testing.T) {
 		{owner: "www", unit: "User=www", files: fstest.MapFS{data + "db": {}}},
 	} {
 		s := Service{Name: "app", Unit: c.unit}
-		stubs := "systemctl() { [ $4 = FragmentPath ] || echo loaded.conf; }; stat() { echo " + c.owner + "; }\n"
+		stubs := "systemctl() { :; }; stat() { echo " + c.owner + "; }\n"
 		script := strings.NewReplacer("/etc/", "etc/", "/var/", "var/", "/opt/", "opt/").Replace(string(s.findConflicts()))
 		probe := exec.CommandContext(t.Context(), "sh", "-c", stubs+script)
 		probe.Dir = directory(t, c.files)

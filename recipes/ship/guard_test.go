@@ -23,7 +23,7 @@ func TestGuardNoticesAnotherRun(t *testing.T) {
 		{[]string{other, old}, s.secrets().Reveal(), false},
 	} {
 		dir := directory(t, fstest.MapFS{"healthy": {Data: []byte(historyText(c.history))}, "releases/" + name + secretsFile: {Data: []byte(c.secrets)}})
-		probe := exec.CommandContext(t.Context(), "sh", "-c", "systemctl() { :; }\n"+strings.NewReplacer("/opt/app", ".", "/etc/", "etc/").Replace(string(g.Probe())))
+		probe := exec.CommandContext(t.Context(), "sh", "-c", strings.ReplaceAll(string(g.Probe()), "/opt/app", "."))
 		probe.Dir = dir
 		got, err := probe.Output()
 		if err != nil {

@@ -1,6 +1,7 @@
 package ship
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/program"
@@ -30,6 +31,15 @@ func (r rollout) add(h *recipes.Host, installation []tasks.Task) {
 	guard := r.guard(history)
 	h.Task(guard)
 	program.AddLeftOut(program.PlayOf(h).Context(), r.ifLeftOut(h, guard.String()))
+	if r.Release == "" && slices.Contains(r.found.present, r.to.name) {
+		h.Task(r.added())
+	}
+	isLatest := len(r.found.healthy) > 0 && r.found.healthy[0].name == r.to.name
+	if !isLatest && !r.found.unfinished { // a failure here would leave an unchecked release running
+		early := r.dropIns()
+		early.Early = true
+		h.Task(early)
+	}
 	if r.found.otherSecrets {
 		h.Task(r.concealReleases(h.Host))
 	}
@@ -48,16 +58,23 @@ func (r rollout) add(h *recipes.Host, installation []tasks.Task) {
 	}
 	r.flushOthers(h)
 
-	switch healthy := r.found.healthy; {
-	case len(healthy) == 0:
+	switch {
+	case len(r.found.healthy) == 0:
 		h.Try(r.activate).Rollback(r.withdraw)
-	case healthy[0].name != r.to.name:
-		h.Try(r.activate).Rollback(r.revert)
-	default: // it has been healthy here, so an older release is no remedy
+	case isLatest: // it has been healthy here, so an older release is no remedy
 		if r.found.otherProcess && !r.found.unfinished { // no file will change
 			h.Task(command.Run{Name: "replace the process of another release of " + r.Name, Script: "true"}).Notify(r.restart(h))
 		}
-		h.AddError(r.activate(h))
+		r.writeUnit(h, r.to)
+		if !r.found.unfinished { // otherwise the unchecked release must be replaced first
+			h.Task(r.dropIns())
+		}
+		h.AddError(r.start(h))
+	case r.found.unfinished:
+		h.Try(r.activate).Rollback(r.revert)
+	default:
+		h.Try(r.load).Rollback(r.unload)
+		h.Try(r.start).Rollback(r.revert)
 	}
 
 	if r.Release == "" {
@@ -69,6 +86,7 @@ func (r rollout) add(h *recipes.Host, installation []tasks.Task) {
 			h.Task(file.Absent{Path: r.dir(name), Recursive: true})
 		}
 	}
+	r.checkLaterWork(h, isLatest && r.found.unfinished)
 }
 
 // ifLeftOut says what a filter means for the work of an earlier run, if it leaves out a task of the service.
@@ -96,15 +114,34 @@ func (r rollout) restart(h *recipes.Host) *recipes.Handler {
 	return h.Handler(r.restartName(), systemd.Restart(r.unitName()))
 }
 
+func (r rollout) writeUnit(h *recipes.Host, of release) {
+	h.Task(systemd.UnitFile{Name: r.unitName(), Body: of.unit}).Notify(r.restart(h))
+}
+
+// switchTo must follow [rollout.writeUnit].
 func (r rollout) switchTo(h *recipes.Host, to release) {
-	h.Task(systemd.UnitFile{Name: r.unitName(), Body: to.unit}).Notify(r.restart(h))
 	h.Task(file.Link{Path: r.currentLink(), Target: "releases/" + to.name + filesDir}).Notify(r.restart(h))
 	h.Task(r.enable()) // on its own, so that a crash is left to the wait, which shows the log
 	h.Flush()
 	h.Task(systemd.Unit{Name: r.unitName(), State: systemd.Started})
 }
 
-func (r rollout) activate(h *recipes.Host) error {
+// load makes systemd read the release's unit with its drop-ins, and leaves the process as it is.
+func (r rollout) load(h *recipes.Host) error {
+	r.writeUnit(h, r.to)
+	h.Task(r.dropIns())
+	return nil
+}
+
+// unload does not restart the service, which would get the values of a refused drop-in.
+func (r rollout) unload(h *recipes.Host) error {
+	r.writeUnit(h, r.found.healthy[0])
+	return nil
+}
+
+func (r rollout) activate(h *recipes.Host) error { return errors.Join(r.load(h), r.start(h)) }
+
+func (r rollout) start(h *recipes.Host) error {
 	r.switchTo(h, r.to)
 	h.Task(healthy{service: r.Service, release: r.to.name, saved: r.Release != ""}.await())
 	return nil
@@ -112,6 +149,7 @@ func (r rollout) activate(h *recipes.Host) error {
 
 func (r rollout) revert(h *recipes.Host) error {
 	last := r.found.healthy[0]
+	r.writeUnit(h, last)
 	r.switchTo(h, last)
 	h.Task(healthy{service: r.Service, release: last.name, saved: true, again: true}.await())
 	return nil

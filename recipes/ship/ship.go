@@ -46,7 +46,7 @@ type Service struct {
 
 	// Values must be UTF-8, without control characters other than tab and newline. Only root can read
 	// them on the host. A secret in Environment, Command, Files or Unit is an error. So is a drop-in
-	// that overrides or unsets one of these variables; add the tasks for drop-ins before the service.
+	// that overrides or unsets one of these variables.
 	Environment       map[string]string
 	SecretEnvironment map[string]sh.Secret
 
