@@ -57,3 +57,29 @@ func TestCauseOfTheContextFailsNoHost(t *testing.T) {
 		t.Errorf("failed hosts %v, exit code %d: %v", result.Failed(), code, err)
 	}
 }
+
+func TestCheckThatEndsEarlyIsNotInSync(t *testing.T) {
+	t.Parallel()
+	for name, end := range map[string]func(cancel func()) error{
+		"canceled":     func(cancel func()) error { cancel(); return nil },
+		"failed build": func(func()) error { return errors.New("no such release") },
+	} {
+		l := newLab(t, "a")
+		l.write("a", "x", "1\n")
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		result, err := l.client(runner.Options{}).Check(ctx, recipe(func(p *recipes.Play) error {
+			var first recipes.Step
+			p.Stage("first", l.host, asRole(func(h *recipes.Host) { first = h.Task(l.word("a", "x", "1")) }))
+			_, known := p.Result(first)
+			if !known {
+				return nil
+			}
+			p.Stage("second", l.host, asRole(func(h *recipes.Host) { h.Do(l.word("a", "y", "1")) }))
+			return end(cancel)
+		}))
+		if err == nil || result.Hosts["a"].OK != 1 || result.Drift() != report.DriftUnknown {
+			t.Errorf("%s: the check finds %s, with %+v and error %v", name, result.Drift(), result.Hosts["a"], err)
+		}
+	}
+}

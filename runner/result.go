@@ -19,6 +19,9 @@ type Result struct {
 	Elapsed  time.Duration
 	Hosts    map[string]HostResult // by inventory name
 	Warnings []string
+
+	// Incomplete says that the run has an error that belongs to no host, as when it was canceled.
+	Incomplete bool
 }
 
 // HostResult is the outcome of a run on one host.
@@ -41,6 +44,7 @@ func newResult(s report.Summary, warnings []string, err error) Result {
 		failures[host] = append(failures[host], e)
 	}
 	r := Result{Check: s.Check, Elapsed: s.Elapsed, Hosts: map[string]HostResult{}, Warnings: warnings}
+	r.Incomplete = len(failures[""]) > 0
 	for name, counts := range s.Hosts {
 		r.Hosts[name] = HostResult{Counts: counts, Err: newRunError(failures[name]...)}
 	}
@@ -58,9 +62,9 @@ func (r Result) Pending() []string {
 }
 
 // Drift tells whether a check has found the hosts in sync, has planned a change, or could not
-// tell. It is "" for any other run. It only knows of errors that belong to a host.
+// tell. It is "" for any other run.
 func (r Result) Drift() report.Drift {
-	s := report.Summary{Check: r.Check, Hosts: map[string]report.Counts{}}
+	s := report.Summary{Check: r.Check, Failed: r.Incomplete, Hosts: map[string]report.Counts{}}
 	for name, h := range r.Hosts {
 		s.Hosts[name], s.Failed = h.Counts, s.Failed || h.Err != nil
 	}
