@@ -295,7 +295,8 @@ func TestLateConsentCoversStagesThatShareANameOrAText(t *testing.T) {
 		}
 		return nil
 	}))
-	if !errors.Is(err, no) || !slices.Contains(asked, "deletes data") || l.read("a", "retire.old") != "" || l.read("b", "forgotten") == "yes\n" {
+	if !errors.Is(err, no) || !strings.Contains(runner.Hint(err), "run it again and consent") ||
+		!slices.Contains(asked, "deletes data") || l.read("a", "retire.old") != "" || l.read("b", "forgotten") == "yes\n" {
 		t.Errorf("asked %q, and b has %q: %v", asked, l.read("b", "forgotten"), err)
 	}
 }

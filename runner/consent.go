@@ -233,10 +233,23 @@ func (l *idleLosses) approve(ctx context.Context, step engine.Proposal) error {
 	case l.ask == nil:
 		l.refusal = &ConsentError{Losses: losses}
 	default:
-		l.refusal = l.ask(ctx, losses)
+		err := l.ask(ctx, losses)
+		if err != nil {
+			l.refusal = declinedError{err}
+		}
 		l.open = slices.DeleteFunc(l.open, func(loss string) bool { return slices.Contains(losses, loss) })
 	}
 	return l.refusal
+}
+
+// declinedError wraps the answer to a question during the run.
+type declinedError struct{ error }
+
+func (e declinedError) Unwrap() error { return e.error }
+
+// Hint implements [tasks.Hinter].
+func (declinedError) Hint() string {
+	return "the earlier changes stay; to make the remaining ones, run it again and consent"
 }
 
 // mayAddWork reports whether t is a fact or a result that the check could not get, and that
