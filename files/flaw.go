@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
@@ -31,8 +32,12 @@ const (
 
 // shownIn returns the flaws whose marks are in a text, in upper or lower case.
 func shownIn(text string, flaws []flaw) (shown []flaw) {
+	if len(flaws) == 0 {
+		return nil
+	}
+	text = strings.ToLower(text)
 	for _, f := range flaws {
-		if strings.Contains(strings.ToLower(text), strings.ToLower(f.mark)) {
+		if strings.Contains(text, strings.ToLower(f.mark)) {
 			shown = append(shown, f)
 		}
 	}
@@ -51,6 +56,9 @@ func (p printing) flaws(value any) (all []flaw) {
 	if value == nil {
 		return []flaw{{isNil, nilText}}
 	}
+	suspected := sync.OnceValue(func() []flaw { // once, since a list may have thousands of items
+		return shownIn(p.text, []flaw{{isSecret, secret.Placeholder}, {isNil, nilText}, {hasPanicked, panicText}})
+	})
 	outermost := true
 	secret.Walk(value, func(part secret.Part) bool {
 		v := part.Value
@@ -62,7 +70,7 @@ func (p printing) flaws(value any) (all []flaw) {
 		case kind == reflect.Interface:
 			return true
 		case v.CanInterface() && p.callsMethod(v.Interface()):
-			all = append(all, p.flawsOfMethod(v)...)
+			all = append(all, flawsOfMethod(v, suspected())...)
 		case kind == reflect.Pointer && followsPointer && isComposite(v.Elem()):
 			return true
 		case kind == reflect.Pointer, kind == reflect.Func, kind == reflect.Chan, kind == reflect.UnsafePointer:
@@ -89,14 +97,14 @@ func (p printing) callsMethod(value any) bool {
 	return isStringer(reflect.TypeOf(value)) && strings.ContainsRune("vsqxX", p.verb)
 }
 
-// flawsOfMethod calls the method again only if the result has a mark, since a method may have effects.
-func (p printing) flawsOfMethod(v reflect.Value) []flaw {
-	suspected := shownIn(p.text, []flaw{{isSecret, secret.Placeholder}, {isNil, nilText}, {hasPanicked, panicText}})
+// flawsOfMethod returns those of the suspected flaws that a value's method has printed. It calls that again only
+// if there are any, since a method may have effects.
+func flawsOfMethod(v reflect.Value, suspected []flaw) []flaw {
 	if len(suspected) == 0 {
 		return nil
 	}
 	own := fmt.Sprint(v.Interface())
-	return slices.DeleteFunc(suspected, func(f flaw) bool {
+	return slices.DeleteFunc(slices.Clone(suspected), func(f flaw) bool {
 		isData := v.Kind() == reflect.String && strings.Contains(v.String(), f.mark)
 		return isData || !strings.Contains(own, f.mark) || f.problem == isNil && own != nilText
 	})
@@ -131,9 +139,19 @@ func flawsOfPrintf(text, format string, values []any) (all []flaw) {
 	}
 	_ = fmt.Sprintf(format, standIns...)
 	for _, mark := range formatError().FindAllString(text, -1) {
-		if !strings.Contains(format+fmt.Sprint(values...), mark) {
+		isData := strings.Contains(format, mark) || slices.ContainsFunc(values, func(v any) bool { return hasText(v, mark) })
+		if !isData {
 			return append(all, flaw{isMisformatted, mark})
 		}
 	}
 	return all
+}
+
+// hasText reports whether a value has a text, as a string or as bytes.
+func hasText(value any, text string) bool {
+	v := reflect.ValueOf(value)
+	if v.Kind() == reflect.Slice && v.Type().Elem().Kind() == reflect.Uint8 {
+		value = string(v.Bytes())
+	}
+	return strings.Contains(fmt.Sprint(value), text)
 }

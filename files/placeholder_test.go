@@ -5,6 +5,7 @@ import (
 	"math/big"
 	"net"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -127,7 +128,7 @@ func renderValues(body string) (string, error) {
 		"Private": struct{ key sh.Secret }{sh.NewSecret("hunter22")}, "Passwords": []inventory.Password{"hunter22"}, "Broken": broken{},
 		"Texts": []string{"<nil>", "0xc000012345", "%!s(int=1)"}, "Text": "<nil>", "Zero": "0", "Empty": []any{[]int(nil), map[int]int(nil)},
 		"URLs": []*url.URL{{Host: "a"}}, "Optional": []*optional{nil}, "Big": []*big.Int{big.NewInt(7)}, "Pair": &[]int{1, 2},
-		"Counted": &struct{ Counter counter }{},
+		"Counted": &struct{ Counter counter }{}, "Bytes": []byte("%!s(int=1)"),
 	}, "part")
 }
 
@@ -164,6 +165,7 @@ func TestTemplateThatPrintsNoValueIsRefused(t *testing.T) {
 func TestTemplatePrintsWhatOnlyLooksWrong(t *testing.T) {
 	for body, want := range map[string]string{
 		`{{.Texts}} {{printf "%s" .Texts}}`:                                 "[<nil> 0xc000012345 %!s(int=1)] [<nil> 0xc000012345 %!s(int=1)]",
+		`{{printf "%s" .Bytes}}`:                                            "%!s(int=1)",
 		`{{.Empty}} {{.URLs}} {{.Optional}} {{printf "%d" .Big}}`:           "[[] map[]] [//a] [] [7]",
 		`{{.Pair}} {{print .Pair}} {{html .Pair}}`:                          "[1 2] &[1 2] [1 2]",
 		`{{printf "%#v" .Unset}} {{toJson .Mixed}}`:                         `[]*int{(*int)(nil)} ["a",null]`,
@@ -185,5 +187,16 @@ func TestBuiltInTemplateIsWatched(t *testing.T) {
 	text, err := Render("kubeadm.yaml", map[string]any{"Version": []*int{new(1)}, "Endpoint": "a"})
 	if err == nil {
 		t.Errorf("rendered %q", text)
+	}
+}
+
+func BenchmarkListOfStringers(b *testing.B) {
+	source := fstest.MapFS{"t": {Data: []byte("{{.}}")}}
+	addresses := slices.Repeat([]net.IP{net.IPv4(192, 0, 2, 1)}, 10000)
+	for b.Loop() {
+		_, err := RenderFS(source, "t", addresses)
+		if err != nil {
+			b.Fatal(err)
+		}
 	}
 }

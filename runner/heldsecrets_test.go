@@ -43,17 +43,6 @@ type wrappedRecipe struct{ inner recipes.Recipe }
 
 func (w wrappedRecipe) Build(p *recipes.Play) error { return w.inner.Build(p) }
 
-// untypedRole has the password only in a map.
-type untypedRole struct{ Vars map[string]any }
-
-func untyped(r dsnRole) untypedRole {
-	return untypedRole{map[string]any{"path": r.Path, "password": r.Password}}
-}
-
-func (r untypedRole) On(h *recipes.Host) error {
-	return dsnRole{r.Vars["path"].(string), r.Vars["password"].(sh.Secret), true}.On(h)
-}
-
 // twinRole has the password as a plain string too. It is also a recipe.
 type twinRole struct {
 	Role  dsnRole
@@ -81,7 +70,6 @@ func TestSecretsOutsideParametersAreMasked(t *testing.T) {
 	for name, of := range map[string]func(dsnRole) recipes.Recipe{
 		"role":       func(r dsnRole) recipes.Recipe { return playOfRole(r) },
 		"tagged":     func(r dsnRole) recipes.Recipe { return playOfRole(recipes.Tagged(r, "db")) },
-		"untyped":    func(r dsnRole) recipes.Recipe { return playOfRole(untyped(r)) },
 		"plain twin": func(r dsnRole) recipes.Recipe { return playOfRole(twinRole{r, heldPassword}) },
 		"parameter":  func(r dsnRole) recipes.Recipe { return twinRole{r, heldPassword} },
 		"unexported": func(r dsnRole) recipes.Recipe { return dsnRecipe{r} },

@@ -18,9 +18,6 @@ func Walk(value any, visit func(Part) bool) {
 	walk(Part{Value: reflect.ValueOf(value)}, map[pointer]bool{}, visit)
 }
 
-// WalkInside is like [Walk] for the parts of a part. With it, visit can apply other rules there, or go on afterwards.
-func (p Part) WalkInside(visit func(Part) bool) { walkInside(p, map[pointer]bool{}, visit) }
-
 // pointer includes the type, because a struct and its first field have the same address.
 type pointer struct {
 	address uintptr
@@ -28,13 +25,11 @@ type pointer struct {
 }
 
 func walk(p Part, followed map[pointer]bool, visit func(Part) bool) {
-	if p.Value.IsValid() && visit(p) {
-		walkInside(p, followed, visit)
+	v := p.Value
+	if !v.IsValid() || !visit(p) {
+		return
 	}
-}
-
-func walkInside(p Part, followed map[pointer]bool, visit func(Part) bool) {
-	switch v := p.Value; v.Kind() {
+	switch v.Kind() {
 	case reflect.Interface:
 		walk(Part{Value: v.Elem(), Name: p.Name}, followed, visit)
 	case reflect.Pointer:

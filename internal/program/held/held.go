@@ -9,15 +9,14 @@ import (
 	"reflect"
 	"strings"
 	"sync"
-	"weak"
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// large is the number of items, at any depth, from which a list or a map is searched only once in a build.
-// The stages of thousands of hosts may share one table.
+// large is the length from which a list or a map is searched only once in a build. The stages of thousands
+// of hosts may share one table.
 const large = 256
 
 // Finder collects the secrets of one build. It is safe for concurrent use.
@@ -27,27 +26,26 @@ type Finder struct {
 	mu       sync.Mutex
 	plain    map[string]bool
 	holds    map[position]bool
-	searched map[collection]weak.Pointer[byte] // the large ones; the address of a freed one may be reused
+	searched map[collection]bool // the large ones
 }
 
-// position is a type, and how a search has come to it.
+// position is a type, and whether an unexported field leads to it.
 type position struct {
 	of      reflect.Type
-	private bool // an unexported field leads to it
-	copied  bool // it is part of a copy in an interface or from a map, so nothing can change it
+	private bool
 }
 
 // collection identifies a list or a map.
 type collection struct {
 	position
-	start  uintptr
+	start  any // a pointer, so that the address is not reused
 	length int
 }
 
 // Of returns the finder of the build that the context belongs to.
 func Of(ctx context.Context) *Finder {
 	return program.PerBuild(ctx, struct{}{}, func() *Finder {
-		return &Finder{plain: map[string]bool{}, holds: map[position]bool{}, searched: map[collection]weak.Pointer[byte]{}}
+		return &Finder{plain: map[string]bool{}, holds: map[position]bool{}, searched: map[collection]bool{}}
 	})
 }
 
@@ -71,13 +69,12 @@ func isOrdinary(text string) bool { return len(secret.Named.Secrets(text)) == 0 
 
 // Search adds the secrets of a recipe or a role, except ordinary text that equals an exported string beside it.
 //
-// Other goroutines may be changing its state, so it reads only values whose type can hold a secret. Behind an
-// unexported field it reads no map, and an interface only if that is a role or part of a copy. Beside a lock
-// it reads only exported secrets, and what is part of a copy.
+// Other goroutines may be changing what its fields lead to, and roles may share large tables. So it reads only values
+// whose type shows a secret or a role, no map behind an unexported field, and beside a lock only an exported secret.
 func (f *Finder) Search(unit any) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	s := search{Finder: f, plain: map[string]bool{}, entered: map[collection]bool{}}
+	s := search{Finder: f, plain: map[string]bool{}, small: map[collection]bool{}}
 	secret.Walk(unit, s.visit)
 	for _, text := range s.secrets {
 		isPlain := s.plain[text] || f.plain[text]
@@ -92,13 +89,12 @@ type search struct {
 	*Finder
 	secrets []string
 	plain   map[string]bool
-	entered map[collection]bool // a value may contain itself
-	items   int                 // of the collections that it has entered, except the large ones
+	small   map[collection]bool // a value may contain itself
 }
 
 func (s *search) visit(part secret.Part) bool {
 	v := part.Value
-	at := position{v.Type(), !v.CanInterface(), !v.CanAddr()}
+	at := position{v.Type(), !v.CanInterface()}
 	switch {
 	case v.Kind() == reflect.String && part.In != nil && part.Field.IsExported():
 		s.plain[v.String()] = true
@@ -112,28 +108,14 @@ func (s *search) visit(part secret.Part) bool {
 				s.secrets = append(s.secrets, Reveal(field))
 			}
 		}
-		if at.copied {
-			part.WalkInside(s.visitCopy)
-		}
 		return false
 	case at.of == reflect.TypeFor[sh.Secret]():
 		s.secrets = append(s.secrets, Reveal(v))
 		return false
 	case v.Kind() == reflect.Map || v.Kind() == reflect.Slice:
-		s.enter(part, collection{at, v.Pointer(), v.Len()})
-		return false
+		return s.isNew(collection{at, v.UnsafePointer(), v.Len()})
 	}
 	return true
-}
-
-// visitCopy follows no pointer, list or map, since a lock may guard what they refer to.
-func (s *search) visitCopy(part secret.Part) bool {
-	v := part.Value
-	if v.Type() == reflect.TypeFor[sh.Secret]() {
-		s.secrets = append(s.secrets, Reveal(v))
-		return false
-	}
-	return v.Kind() == reflect.Struct || v.Kind() == reflect.Array || v.Kind() == reflect.Interface
 }
 
 // skips reports whether the search leaves out a part and all that is in it.
@@ -144,19 +126,14 @@ func (s *search) skips(part secret.Part, at position) bool {
 	return part.Key || !s.mayHold(at)
 }
 
-// enter searches a list or a map, unless that has been done.
-func (s *search) enter(part secret.Part, c collection) {
-	if s.entered[c] || s.searched[c].Value() != nil {
-		return
+func (s *search) isNew(c collection) bool {
+	seen := s.small
+	if c.length >= large {
+		seen = s.searched
 	}
-	s.entered[c] = true
-	before := s.items
-	s.items += c.length
-	part.WalkInside(s.visit)
-	if s.items-before >= large {
-		s.searched[c] = weak.Make((*byte)(part.Value.UnsafePointer()))
-		s.items = before // a small map around it may have another secret for each stage
-	}
+	known := seen[c]
+	seen[c] = true
+	return !known
 }
 
 // mayHold reports whether a search can come to a secret from a position.
@@ -176,11 +153,11 @@ func leadsToSecret(at position, seen map[position]bool) bool {
 	seen[at] = true
 	switch t := at.of; t.Kind() {
 	case reflect.Interface:
-		return !at.private || at.copied || isUnit(t)
+		return isUnit(t)
 	case reflect.Map:
-		return !at.private && leadsToSecret(position{t.Elem(), false, true}, seen)
+		return !at.private && leadsToSecret(position{t.Elem(), false}, seen)
 	case reflect.Pointer, reflect.Slice, reflect.Array:
-		return leadsToSecret(position{t.Elem(), at.private, at.copied && t.Kind() == reflect.Array}, seen)
+		return leadsToSecret(position{t.Elem(), at.private}, seen)
 	case reflect.Struct:
 		return t == reflect.TypeFor[sh.Secret]() || !isShared(t) && hasFieldWithSecret(at, seen)
 	}
@@ -189,10 +166,10 @@ func leadsToSecret(at position, seen map[position]bool) bool {
 
 func hasFieldWithSecret(at position, seen map[position]bool) bool {
 	if usesLock(at.of) {
-		return at.copied || len(exportedSecrets(at.of)) > 0
+		return len(exportedSecrets(at.of)) > 0
 	}
 	for field := range at.of.Fields() {
-		inner := position{field.Type, at.private || !isPublic(field), at.copied}
+		inner := position{field.Type, at.private || !isPublic(field)}
 		promotes := isEmbedded(field) && !isOfRun(field.Type) && hasFieldWithSecret(inner, seen)
 		if promotes || leadsToSecret(inner, seen) {
 			return true

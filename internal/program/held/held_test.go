@@ -1,13 +1,9 @@
 package held_test
 
 import (
-	"fmt"
-	"runtime"
 	"slices"
-	"strconv"
 	"sync"
 	"testing"
-	"weak"
 
 	"github.com/hrun-dev/hrun/internal/program/held"
 	"github.com/hrun-dev/hrun/recipes"
@@ -37,7 +33,6 @@ type role struct {
 	tokens map[string]sh.Secret
 	counts *[]int
 	state  any
-	vars   map[string]any
 }
 
 func (*role) On(*recipes.Host) error { return nil }
@@ -45,7 +40,6 @@ func (*role) On(*recipes.Host) error { return nil }
 type locked struct {
 	Password sh.Secret
 	Status   map[string]sh.Secret
-	Data     map[string]any
 
 	mu    sync.Mutex
 	token sh.Secret
@@ -59,18 +53,6 @@ type lockedRole struct {
 type account struct{ Key sh.Secret }
 
 func (*lockedRole) On(*recipes.Host) error { return nil }
-
-// copiedRole is passed by value, so its lock can guard only what its fields refer to.
-type copiedRole struct {
-	Data map[string]any
-
-	mu    *sync.Mutex
-	admin login
-	auth  any
-	last  *login
-}
-
-func (copiedRole) On(*recipes.Host) error { return nil }
 
 func TestSearch(t *testing.T) {
 	r := &role{
@@ -91,11 +73,9 @@ func TestSearch(t *testing.T) {
 }
 
 func TestSearchLeavesChangingDataAlone(t *testing.T) {
-	locked := &lockedRole{locked: locked{Status: map[string]sh.Secret{}, Data: map[string]any{}}}
+	locked := &lockedRole{locked: locked{Status: map[string]sh.Secret{}}}
 	state := &login{}
-	r := &role{Client: &client{mu: &sync.Mutex{}}, inner: locked, tokens: map[string]sh.Secret{}, counts: new([]int), state: state, vars: map[string]any{}}
-	copied := copiedRole{mu: &sync.Mutex{}, last: &login{}, Data: map[string]any{}, auth: &login{}}
-	r.Data = map[string]any{"client": r.Client, "locked": locked, "copied": copied}
+	r := &role{Data: map[string]any{}, Client: &client{mu: &sync.Mutex{}}, inner: locked, tokens: map[string]sh.Secret{}, counts: new([]int), state: state}
 	change := func() {
 		s := sh.NewSecret("changing")
 		r.Client.mu.Lock()
@@ -104,16 +84,9 @@ func TestSearchLeavesChangingDataAlone(t *testing.T) {
 		locked.mu.Lock()
 		locked.token = s
 		locked.Status["a"] = s
-		locked.Data["a"] = s
 		locked.mu.Unlock()
-		copied.mu.Lock()
-		copied.last.Password = s
-		copied.Data["a"] = s
-		copied.auth.(*login).Password = s
-		copied.mu.Unlock()
 		r.tokens["a"] = s
-		r.vars["a"] = s
-		r.state = state
+		r.Data["a"] = s
 		*r.counts = append(*r.counts, 1)
 		state.Password = s
 	}
@@ -125,87 +98,5 @@ func TestSearchLeavesChangingDataAlone(t *testing.T) {
 	wg.Wait()
 	if got := f.Secrets(); len(got) > 0 {
 		t.Errorf("got %q", got)
-	}
-}
-
-func TestSearchFinds(t *testing.T) {
-	const text = "Zq8vN3xw-77Lk"
-	s := sh.NewSecret(text)
-	cyclic := map[string]any{"key": s}
-	cyclic["self"] = []any{cyclic, &role{Data: cyclic}}
-	for name, unit := range map[string]any{
-		"map":              &role{Data: map[string]any{"db": map[string]any{"password": s}}},
-		"list":             &struct{ Args []any }{[]any{1, nil, []any{&s}}},
-		"interface":        &struct{ Auth fmt.Stringer }{s},
-		"struct in a map":  &role{Data: map[string]any{"role": &role{key: s}}},
-		"cycle":            &role{Data: cyclic},
-		"unexported":       struct{ auth any }{login{Password: s}},
-		"beside a lock":    copiedRole{admin: login{Password: s}},
-		"boxed, and lock":  copiedRole{auth: s},
-		"equal to a plain": login{text, s},
-	} {
-		f := held.Of(t.Context())
-		f.Search(unit)
-		if got := f.Secrets(); !slices.Equal(got, []string{text}) {
-			t.Errorf("%s: got %q", name, got)
-		}
-	}
-}
-
-// table returns nested maps, none of which is large by itself.
-func table(width, depth int) any {
-	if depth == 0 {
-		return "value"
-	}
-	m := map[string]any{}
-	for i := range width {
-		m[strconv.Itoa(i)] = table(width, depth-1)
-	}
-	return m
-}
-
-func TestSharedTableIsSearchedOnce(t *testing.T) {
-	r := &role{Data: map[string]any{"table": table(10, 4)}}
-	f := held.Of(t.Context())
-	f.Search(r)
-	if n := testing.AllocsPerRun(1, func() { f.Search(r) }); n > 1000 {
-		t.Errorf("another search takes %.0f allocations", n)
-	}
-	r.Data["password"] = sh.NewSecret("first")
-	f.Search(r)
-	r.Data["password"] = sh.NewSecret("second")
-	f.Search(r)
-	if got := f.Secrets(); !slices.Equal(got, []string{"first", "second"}) {
-		t.Errorf("beside the table, got %q", got)
-	}
-}
-
-func TestSearchedTableIsNotKept(t *testing.T) {
-	list := make([]any, 1000)
-	for i := range list {
-		list[i] = i
-	}
-	first := weak.Make(&list[0])
-	f := held.Of(t.Context())
-	f.Search(list)
-	runtime.GC()
-	if first.Value() != nil {
-		t.Error("the finder keeps the list")
-	}
-	runtime.KeepAlive(f)
-}
-
-// BenchmarkStages searches a role for each of 10,000 stages, which share a table.
-func BenchmarkStages(b *testing.B) {
-	for _, c := range []struct{ width, depth int }{{0, 1}, {20, 1}, {250, 1}, {10, 5}, {100000, 1}} {
-		r := &role{Data: map[string]any{"table": table(c.width, c.depth)}}
-		b.Run(fmt.Sprintf("%d^%d", c.width, c.depth), func(b *testing.B) {
-			for b.Loop() {
-				f := held.Of(b.Context())
-				for range 10000 {
-					f.Search(r)
-				}
-			}
-		})
 	}
 }
