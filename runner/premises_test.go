@@ -3,6 +3,7 @@ package runner_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/playbook"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/command"
@@ -153,15 +155,11 @@ func TestResultOfAReadOnlyStageIsConfirmed(t *testing.T) {
 			l := members(t)
 			otherRun := sync.OnceFunc(func() { l.setMembers(other) })
 			_, err := l.apply(t.Context(), runner.Options{}, func(p *recipes.Play) error {
-				var read recipes.Step
-				p.Stage("read", l.host[:1], asRole(func(h *recipes.Host) {
-					read = h.Task(command.Read{Name: "members", Script: l.readMembers()})
-				})).SetReadOnly(true)
-				all, known := p.Result(read)
+				all, known := readOn(p, l.host[0], l.readMembers())
 				if known {
 					otherRun()
-					p.Stage("copy", l.host[1:], asRole(func(h *recipes.Host) { h.Do(l.word("b", "copy", all.Stdout)) }))
-					p.Stage("add", l.host[:1], l.writeMembers(all.Stdout+"+bob"))
+					p.Stage("copy", l.host[1:], asRole(func(h *recipes.Host) { h.Do(l.word("b", "copy", all)) }))
+					p.Stage("add", l.host[:1], l.writeMembers(all+"+bob"))
 				}
 				return nil
 			})
@@ -204,15 +202,9 @@ func (l *lab) threeStages(p *recipes.Play) error {
 	if !known {
 		return nil
 	}
-	for _, h := range l.host {
-		var step recipes.Step
-		p.Stage("work on "+h.Name, []inventory.Host{h}, asRole(func(h *recipes.Host) { step = h.Task(l.word(h.Name, "on-"+h.Name, "1")) }))
-		_, known = p.Result(step)
-		if !known {
-			return nil
-		}
+	if l.workOn(p, l.host[0], "on-a") && l.workOn(p, l.host[1], "on-b") {
+		p.Stage("add", l.host[:1], l.writeMembers(all+"+bob"))
 	}
-	p.Stage("add", l.host[:1], l.writeMembers(all+"+bob"))
 	return nil
 }
 
@@ -261,5 +253,173 @@ func TestFactIsConfirmedAfterALostConnection(t *testing.T) {
 			})
 			l.expectMembers(want, err, other == want)
 		})
+	}
+}
+
+// readOn adds a read-only stage, and returns the result of its script.
+func readOn(p *recipes.Play, host inventory.Host, script sh.Script) (output string, known bool) {
+	var read recipes.Step
+	p.Stage("read", []inventory.Host{host}, asRole(func(h *recipes.Host) {
+		read = h.Task(command.Read{Name: "read", Script: script})
+	})).SetReadOnly(true)
+	result, known := p.Result(read)
+	return result.Stdout, known
+}
+
+// workOn adds a stage that writes a file, and reports whether it has run.
+func (l *lab) workOn(p *recipes.Play, host inventory.Host, file string) (done bool) {
+	var write recipes.Step
+	p.Stage("write "+file, []inventory.Host{host}, asRole(func(h *recipes.Host) { write = h.Task(l.word(h.Name, file, "1")) }))
+	_, done = p.Result(write)
+	return done
+}
+
+// varying prints something else each time.
+const varying sh.Script = "od -An -N8 -tx1 /dev/urandom"
+
+func TestOwnRunUnderAnotherNameIsNoOtherRun(t *testing.T) {
+	t.Parallel()
+	l := members(t)
+	l.host[1].Connection.State = l.host[0].Connection.State
+	l.succeeds(false, func(p *recipes.Play) error {
+		if !l.workOn(p, l.host[0], "x") {
+			return nil
+		}
+		_, known := readOn(p, l.host[1], varying)
+		if known {
+			l.workOn(p, l.host[1], "y")
+		}
+		return nil
+	})
+}
+
+func TestResultOfADelegateIsConfirmed(t *testing.T) {
+	t.Parallel()
+	l := members(t)
+	addAlice := sync.OnceFunc(func() { l.setMembers("root+alice") })
+	_, err := l.apply(t.Context(), runner.Options{}, func(p *recipes.Play) error {
+		var read recipes.Step
+		p.Stage("read", l.host[1:], asRole(func(h *recipes.Host) {
+			read = h.Task(command.Read{Name: "members", Script: l.readMembers()}).On(l.host[0])
+		})).SetReadOnly(true)
+		all, known := p.Result(read)
+		if known {
+			addAlice()
+			p.Stage("add", l.host[:1], l.writeMembers(all.Stdout+"+bob"))
+		}
+		return nil
+	})
+	l.expectMembers("root+alice", err, true)
+}
+
+func TestFactOfAHostWithoutWorkIsReadAgainIfItWasInUse(t *testing.T) {
+	t.Parallel()
+	l := members(t)
+	read, otherEnded, ended := make(chan struct{}), make(chan struct{}), make(chan error)
+	awaitOther := sync.OnceFunc(func() { close(read); <-otherEnded })
+	l.while("a", func() {
+		go func() {
+			_, err := l.apply(t.Context(), runner.Options{}, func(p *recipes.Play) error {
+				all, known := p.Fact(l.host[0], "members", l.readMembers())
+				if known {
+					awaitOther()
+					p.Stage("copy", l.host[1:], asRole(func(h *recipes.Host) { h.Do(l.word("b", "copy", all)) }))
+				}
+				return nil
+			})
+			ended <- err
+		}()
+		<-read
+		l.write("a", "members", "root+alice")
+	})
+	close(otherEnded)
+	err := <-ended
+	if got := l.read("b", "copy"); err != nil || got != "root+alice\n" {
+		t.Errorf("b has %q: %v", got, err)
+	}
+}
+
+// The fact of a stays in doubt until it is confirmed, and each new reading of the other would differ.
+func TestVaryingFactDoesNotRebuildThePlayForever(t *testing.T) {
+	t.Parallel()
+	l := members(t)
+	interrupt := sync.OnceFunc(func() {
+		l.killHolder()
+		l.setMembers("root")
+	})
+	builds := 0
+	l.succeeds(false, func(p *recipes.Play) error {
+		builds++
+		if builds > 100 {
+			return errors.New("too many builds")
+		}
+		_, knowsMembers := p.Fact(l.host[0], "members", l.readMembers())
+		_, knowsOther := p.Fact(l.host[1], "varying", varying)
+		if !knowsMembers || !knowsOther || !l.workOn(p, l.host[0], "x") {
+			return nil
+		}
+		interrupt()
+		_, known := readOn(p, l.host[0], "echo up")
+		if known {
+			l.workOn(p, l.host[0], "y")
+		}
+		return nil
+	})
+}
+
+func TestFactIsReadAgainAfterTheNextTurnOfTheSameShell(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a", "b", "c")
+	l.setMembers("root")
+	waits, ended := make(chan struct{}), make(chan error, 1)
+	go func() {
+		afterFirstTurn := once(func(e report.Event) bool { return e.Result == report.Changed }, func() { close(waits) })
+		_, err := l.apply(t.Context(), runner.Options{Reporter: report.Func(afterFirstTurn)}, func(p *recipes.Play) error {
+			p.Stage("other", l.host[1:2], asRole(func(h *recipes.Host) {
+				playbook.Task(h, fmt.Sprintf(`block:
+  - {shell: "true", delegate_to: a}
+  - {shell: "until [ -e %s ]; do sleep 0.02; done"}
+  - {shell: "printf +alice >>%s", delegate_to: a}`, l.path("b", "go"), l.path("a", "members")))
+			}))
+			return nil
+		})
+		ended <- err
+	}()
+	<-waits
+	finishOther := sync.OnceValue(func() error {
+		l.write("b", "go", "")
+		return <-ended
+	})
+	_, err := l.apply(t.Context(), runner.Options{}, func(p *recipes.Play) error {
+		all, known := p.Fact(l.host[0], "members", l.readMembers())
+		if !l.workOn(p, l.host[2], "x") || !known {
+			return nil
+		}
+		p.Stage("add", l.host[:1], l.writeMembers(all+"+bob"))
+		return finishOther()
+	})
+	l.expectMembers("root+alice+bob", err, false)
+}
+
+// With that lock, the run could only wait briefly for one that comes earlier in the order.
+func TestLockThatIsOnlyKeptIsGivenBackBeforeAWait(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a", "b")
+	err := l.afterWaiting(func(p *recipes.Play) error {
+		if l.workOn(p, l.host[1], "x") {
+			l.workOn(p, l.host[0], "y")
+		}
+		return nil
+	}, func() {
+		_, err := l.apply(t.Context(), runner.Options{}, func(p *recipes.Play) error {
+			l.workOn(p, l.host[1], "other")
+			return nil
+		})
+		if err != nil {
+			t.Errorf("another run on b: %v", err)
+		}
+	})
+	if err != nil {
+		t.Error(err)
 	}
 }

@@ -310,6 +310,7 @@ func (it *item) observeRemote(ctx context.Context) error {
 		if err := remote.serve(ctx, remote.host.observe); err != nil {
 			return err
 		}
+		remote.notePremise()
 		it.delegation.plan = remote.plan()
 		it.delegation.plan.item = it
 		return nil

@@ -52,8 +52,8 @@ type Host struct {
 	refused       []inventory.Host // the accounts that it could not become; see [Host.refuses]
 
 	// Written when it reads a value for the play; see host_premises.go.
-	premises        []premise
-	outdatedPremise error // nil unless another run has changed one
+	premises   []premise
+	premiseErr error // nil unless one has changed; see [Host.confirmPremises]
 
 	// Written around each round trip:
 	seen       observations

@@ -37,7 +37,10 @@ func (h *Host) Gather(ctx context.Context, needs []recipes.Need, independent boo
 	var failed error
 	inARow := 0 // timeouts
 	err := h.conn.retry(ctx, func() error {
-		scripts := factScripts(h.fleet.cfg, needs)
+		scripts := make([]session.Script, len(needs))
+		for i, n := range needs {
+			scripts[i] = factScript(h.fleet.cfg, n)
+		}
 		results, err := h.run(ctx, scripts...)
 		for i, r := range results {
 			inARow++
@@ -48,7 +51,7 @@ func (h *Host) Gather(ctx context.Context, needs []recipes.Need, independent boo
 				failed = cmp.Or(failed, reportFact(h, needs[i], report.Failed, r.Err))
 			} else {
 				facts.Add(h.Name, needs[i].Name, r.Stdout)
-				h.addPremise(premise{fact: needs[i].Name, title: factTitle(needs[i]), script: scripts[i], account: account, answer: r.Stdout})
+				h.addPremise(h.factPremise(needs[i], account, r.Stdout))
 			}
 		}
 		needs = needs[len(results):]
@@ -67,9 +70,8 @@ func (h *Host) Gather(ctx context.Context, needs []recipes.Need, independent boo
 func (h *Host) GatherAgain(ctx context.Context, needs []recipes.Need) map[string]string {
 	present := h.inventory
 	defer h.redirect(present)
-	locked := h.Lock.held()
 	accountOf := func(n recipes.Need) *inventory.Host {
-		if p := h.factPremise(n.Name); p != nil {
+		if p := h.premiseOf(premiseSource{fact: n.Name}); p != nil {
 			return p.account
 		}
 		return &present
@@ -88,24 +90,15 @@ func (h *Host) GatherAgain(ctx context.Context, needs []recipes.Need) map[string
 		maps.Copy(answers, h.Gather(ctx, needs[:end], false)[h.Name])
 		needs = needs[end:]
 	}
-	for name := range answers {
-		if locked { // a run that is still active works in another account, and this one does not wait for it
-			h.factPremise(name).visitor.Active = false
-		}
-	}
 	return answers
 }
 
-func factScripts(cfg Config, needs []recipes.Need) []session.Script {
+func factScript(cfg Config, n recipes.Need) session.Script {
 	timeout := cmp.Or(cfg.FactTimeout, 30*time.Second)
 	if cfg.TaskTimeout > 0 {
 		timeout = min(timeout, cfg.TaskTimeout)
 	}
-	scripts := make([]session.Script, len(needs))
-	for i, n := range needs {
-		scripts[i] = session.Script{Purpose: session.Fact, Body: n.Probe, Timeout: timeout}
-	}
-	return scripts
+	return session.Script{Purpose: session.Fact, Body: n.Probe, Timeout: timeout}
 }
 
 // RejectFact fails the host because the play cannot use its answer.

@@ -121,8 +121,11 @@ func (l *Lock) Release() {
 }
 
 // ReleaseAll gives up the locks that the run holds. No host may be at work.
-func (f *Fleet) ReleaseAll() {
-	f.Locally(All, slices.DeleteFunc(f.Hosts(), func(h *Host) bool { return !h.Lock.Held() }), func(h *Host) {
+func (f *Fleet) ReleaseAll() { f.Release(f.Hosts()) }
+
+// Release is like [Fleet.ReleaseAll] for some hosts.
+func (f *Fleet) Release(hosts []*Host) {
+	f.Locally(All, slices.DeleteFunc(slices.Clone(hosts), func(h *Host) bool { return !h.Lock.Held() }), func(h *Host) {
 		h.Lock.Release()
 		if h.mirror != nil {
 			h.mirror.lock.Held = false
@@ -136,6 +139,10 @@ func (f *Fleet) ReleaseAll() {
 func (l *Lock) Try(ctx context.Context, first *Part) {
 	if !l.held() || !l.host.seen.primed {
 		l.acquire(ctx, first, 0)
+	}
+	// Taking the lock has replaced the line of the other run, which a worker that takes over would not see.
+	if h := l.host; h.mirror != nil && l.held() && h.hasUnconfirmedPremises() {
+		h.confirmOrFail(ctx)
 	}
 }
 

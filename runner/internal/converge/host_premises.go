@@ -1,12 +1,12 @@
 package converge
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
 
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/command"
@@ -20,13 +20,21 @@ import (
 
 // premise is a value of a host that the play goes by: a fact, or the result of a [command.Read].
 type premise struct {
-	fact    string // its name; empty for a result
+	source  premiseSource
 	title   string
 	script  session.Script
 	account *inventory.Host
-	answer  string
-	failed  bool
-	visitor session.Visitor // of the account's lock, when the value was read
+
+	answer   string
+	failed   bool
+	lock     session.LockView // when the value was read
+	repeated bool             // it replaces an earlier answer
+}
+
+// premiseSource has one of its fields.
+type premiseSource struct {
+	fact string
+	item *item
 }
 
 // Premises are the facts that a run has gathered, by host.
@@ -37,7 +45,7 @@ func (f *Fleet) Premises() Premises {
 	all := Premises{}
 	for name, h := range f.hosts {
 		for _, p := range h.premises {
-			if p.fact != "" {
+			if p.source.item == nil {
 				all[name] = append(all[name], p)
 			}
 		}
@@ -45,27 +53,39 @@ func (f *Fleet) Premises() Premises {
 	return all
 }
 
-// addPremise takes a value that has just been read. It replaces an earlier answer for the same fact.
-func (h *Host) addPremise(p premise) {
-	p.visitor = h.visitor(p.account)
-	earlier := h.factPremise(p.fact)
-	if earlier == nil {
-		h.premises = append(h.premises, p)
-	} else {
-		*earlier = p
-	}
+func (h *Host) factPremise(n recipes.Need, account *inventory.Host, answer string) premise {
+	return premise{source: premiseSource{fact: n.Name}, title: factTitle(n), script: factScript(h.fleet.cfg, n), account: account, answer: answer}
 }
 
-// factPremise returns nil unless the fact has been gathered.
-func (h *Host) factPremise(name string) *premise {
-	i := slices.IndexFunc(h.premises, func(p premise) bool { return name != "" && p.fact == name })
+// premiseOf returns nil unless the value has been read.
+func (h *Host) premiseOf(source premiseSource) *premise {
+	i := slices.IndexFunc(h.premises, func(p premise) bool { return p.source == source })
 	if i < 0 {
 		return nil
 	}
 	return &h.premises[i]
 }
 
-// notePremise follows the result of a task, which a later build may use.
+// addPremise takes a value that has just been read.
+func (h *Host) addPremise(p premise) {
+	p.lock = h.viewLock()
+	earlier := h.premiseOf(p.source)
+	if earlier == nil {
+		h.premises = append(h.premises, p)
+		return
+	}
+	p.repeated = true
+	*earlier = p
+}
+
+// RecallFact takes a fact of the play, which an earlier worker may have gathered. No host may be at work.
+func (h *Host) RecallFact(n recipes.Need, answer string) {
+	if h.premiseOf(premiseSource{fact: n.Name}) == nil {
+		h.premises = append(h.premises, h.factPremise(n, &n.Host, answer))
+	}
+}
+
+// notePremise follows the probe of a task whose result a later build may use.
 func (it *item) notePremise() {
 	h := it.host
 	_, reads := innermost(it.task).(command.Read)
@@ -73,6 +93,7 @@ func (it *item) notePremise() {
 		return
 	}
 	h.addPremise(premise{
+		source:  premiseSource{item: it},
 		title:   it.step.Title,
 		script:  session.Script{Purpose: session.Query, Body: it.task.Probe(), User: it.step.User, Timeout: it.timeout()},
 		account: new(h.inventory),
@@ -81,68 +102,69 @@ func (it *item) notePremise() {
 	})
 }
 
-func (h *Host) visitor(account *inventory.Host) session.Visitor {
+func (h *Host) viewLock() session.LockView {
 	if s, ok := h.session.(*session.Session); ok {
-		return s.Visitor(session.AccountOf(*account))
+		return s.ViewLock(session.AccountOf(h.inventory))
 	}
-	return session.Visitor{}
+	return session.LockView{}
 }
 
-// inDoubt reports whether another run may have changed the value.
+// inDoubt reports whether another run has had the lock since the value was read.
 func (h *Host) inDoubt(p premise) bool {
-	now := h.visitor(p.account).Shell
-	return p.visitor.Active || now != "" && now != p.visitor.Shell
+	s, ok := h.session.(*session.Session)
+	inherited := h.mirror != nil && h.mirror.wasLocked
+	return ok && s.VisitedSince(session.AccountOf(*p.account), p.lock, inherited)
 }
 
-// doubtsPremise reports whether a value of the present account has to be read again.
-func (h *Host) doubtsPremise(p premise) bool {
+// DoubtsFact reports whether a fact is worth reading again because of another run. It is false in a distributed
+// run, whose workers only know their own hosts. No host may be at work.
+func (f *Fleet) DoubtsFact(n recipes.Need) bool {
+	h := f.hosts[n.Host.Name]
+	p := h.premiseOf(premiseSource{fact: n.Name})
+	if f.peers != nil || h.Failed() || p == nil {
+		return false
+	}
+	return h.inDoubt(*p) || p.lock.InUse() && !p.repeated
+}
+
+// mustConfirm reports whether a value has to be read again before a change in the present account.
+func (h *Host) mustConfirm(p premise) bool {
 	return session.AccountOf(*p.account) == session.AccountOf(h.inventory) && h.inDoubt(p)
 }
 
-// doubting returns the locked hosts with a premise that matches. There are none in a distributed run, whose
-// workers only know their own hosts. No host may be at work.
-func (f *Fleet) doubting(match func(*Host, premise) bool) []*Host {
-	if f.peers != nil {
-		return nil
-	}
-	return slices.DeleteFunc(f.Hosts(), func(h *Host) bool {
-		return h.Failed() || !slices.ContainsFunc(h.premises, func(p premise) bool { return match(h, p) }) || !h.Lock.held()
-	})
-}
+// hasUnconfirmedPremises reports whether the host must not be changed before [Host.confirmPremises].
+func (h *Host) hasUnconfirmedPremises() bool { return slices.ContainsFunc(h.premises, h.mustConfirm) }
 
-// DoubtsFacts reports whether another run may have changed a fact of a locked host. No host may be at work.
-func (f *Fleet) DoubtsFacts() bool {
-	return len(f.doubting(func(h *Host, p premise) bool { return p.fact != "" && h.inDoubt(p) })) > 0
-}
-
-// ConfirmPremises reads the values of locked hosts again that another run may have changed. It fails
-// the hosts on which one differs, and reports whether there is none. No host may be at work.
+// ConfirmPremises reads the values of locked hosts again that another run may have changed. It fails the hosts on
+// which one differs, and reports whether there is none. Workers do that in [Lock.Try]. No host may be at work.
 func (f *Fleet) ConfirmPremises(ctx context.Context) bool {
-	hosts := f.doubting((*Host).doubtsPremise)
-	f.Locally(Forks, hosts, func(h *Host) {
-		err := h.conn.retry(ctx, func() error { return h.confirmPremises(ctx) })
-		if err != nil {
-			h.Fail(ctx, factStage, err)
-		}
-	})
-	return !slices.ContainsFunc(hosts, func(h *Host) bool { return h.outdatedPremise != nil })
+	if f.peers != nil {
+		return true
+	}
+	hosts := slices.DeleteFunc(f.Hosts(), func(h *Host) bool { return h.Failed() || !h.hasUnconfirmedPremises() || !h.Lock.held() })
+	f.Locally(Forks, hosts, func(h *Host) { h.confirmOrFail(ctx) })
+	return !slices.ContainsFunc(hosts, func(h *Host) bool { return h.premiseErr != nil })
 }
 
-// needsConfirmation reports whether the host must not be changed before [Host.confirmPremises].
-func (h *Host) needsConfirmation() bool { return slices.ContainsFunc(h.premises, h.doubtsPremise) }
+func (h *Host) confirmOrFail(ctx context.Context) {
+	err := h.conn.retry(ctx, func() error { return h.confirmPremises(ctx) })
+	if err != nil {
+		h.Fail(ctx, factStage, err)
+	}
+}
 
 var errPremiseChanged = errors.New("its value has changed, and another run has worked on the host since this one read it; run again to use the new value")
 
 // confirmPremises is [Fleet.ConfirmPremises] for one host, which is connected. A value that differs is
 // reported once, and stays in doubt.
 func (h *Host) confirmPremises(ctx context.Context) error {
-	if h.outdatedPremise != nil {
-		return h.outdatedPremise
+	if h.premiseErr != nil {
+		return h.premiseErr
 	}
 	var doubted []*premise
 	var scripts []session.Script
 	for i, p := range h.premises {
-		if h.doubtsPremise(p) {
+		if h.mustConfirm(p) {
 			doubted = append(doubted, &h.premises[i])
 			scripts = append(scripts, p.script)
 		}
@@ -150,15 +172,23 @@ func (h *Host) confirmPremises(ctx context.Context) error {
 	results, err := h.run(ctx, scripts...)
 	for i, r := range results {
 		p := doubted[i]
-		if r.TimedOut() || r.Stdout != p.answer || (r.Err != nil) != p.failed {
-			why := errPremiseChanged
-			if r.TimedOut() {
-				why = r.Err
-			}
-			h.outdatedPremise = reportValue(h, report.Event{Task: p.title, Result: report.Failed, Err: why})
-			return h.outdatedPremise
+		why := p.compare(r)
+		if why != nil {
+			h.premiseErr = reportValue(h, report.Event{Task: p.title, Result: report.Failed, Err: why})
+			return h.premiseErr
 		}
-		p.visitor = session.Visitor{Shell: cmp.Or(h.visitor(p.account).Shell, p.visitor.Shell)}
+		p.lock = h.viewLock()
 	}
 	return err
+}
+
+// compare returns nil if a second reading has the same answer.
+func (p *premise) compare(again session.Result) error {
+	switch {
+	case again.TimedOut():
+		return again.Err
+	case again.Stdout != p.answer || (again.Err != nil) != p.failed:
+		return errPremiseChanged
+	}
+	return nil
 }

@@ -219,7 +219,7 @@ func (h *Host) convergeOnce(ctx context.Context, items, beyond []*item) error {
 	if h.fleet.cfg.Check {
 		return check(ctx, h, plans)
 	}
-	if h.needsConfirmation() {
+	if h.hasUnconfirmedPremises() {
 		return h.confirmPremises(ctx)
 	}
 	done, err := apply(ctx, h, plans, beyond)

@@ -20,15 +20,16 @@ type mirror struct {
 	queue      string
 	everywhere bool // see [Peers.QueueOf]
 
-	lock     journal.Lock            // as it was last published; all schedulers go by this
-	result   []byte                  // of its latest work; see [Results]
-	flows    map[journal.Key][]*item // that messages can be for; plays may have the same name
-	messages []journal.Message       // not published yet
-	unsaved  []*item                 // reported since its last progress
-	values   journal.Values          // that its flows have recorded
-	begunIn  int                     // see [Host.Resumes]
-	past     *journal.HostPast       // nil unless an earlier worker has worked on it
-	trips    int                     // the round trips of earlier workers
+	lock      journal.Lock            // as it was last published; all schedulers go by this
+	wasLocked bool                    // by an earlier worker, which has confirmed the premises
+	result    []byte                  // of its latest work; see [Results]
+	flows     map[journal.Key][]*item // that messages can be for; plays may have the same name
+	messages  []journal.Message       // not published yet
+	unsaved   []*item                 // reported since its last progress
+	values    journal.Values          // that its flows have recorded
+	begunIn   int                     // see [Host.Resumes]
+	past      *journal.HostPast       // nil unless an earlier worker has worked on it
+	trips     int                     // the round trips of earlier workers
 }
 
 // join sets up a new host. The fleet's mutex is held.
@@ -153,6 +154,7 @@ func (h *Host) mirrorStatus(s *journal.Status) {
 		h.MarkAbsent(o.AbsentUntil)
 	}
 	h.mirror.lock = s.Lock
+	h.mirror.wasLocked = h.mirror.wasLocked || s.Lock.Held
 	h.Lock.conflict, _ = errors.AsType[*fault.LockedError](s.Lock.Conflict.Unpack())
 }
 

@@ -69,7 +69,8 @@ type Engine struct {
 	// Patient waits for callbacks that block, even after the run is canceled.
 	Patient bool
 
-	share *share // set by [Engine.Serve]
+	share       *share // set by [Engine.Serve]
+	onlyQueries bool   // no play goes by what the run reads
 }
 
 // Proposal is a step that [Engine.Consent] is asked about.

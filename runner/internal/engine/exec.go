@@ -27,6 +27,7 @@ type ExecResult struct {
 // Exec runs a command on the hosts without taking locks, and calls each with every
 // result as it arrives. Failures of hosts are in their results.
 func (e Engine) Exec(ctx context.Context, on []inventory.Host, command sh.Script, each func(ExecResult)) error {
+	e.onlyQueries = true
 	r := e.start(ctx)
 	defer r.close()
 	if err := r.follow(nil, on); err != nil {

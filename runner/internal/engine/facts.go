@@ -14,6 +14,7 @@ import (
 // Gather gathers facts without taking locks, and reports no summary. It calls each,
 // which may be nil, with every host's facts as they arrive.
 func (e Engine) Gather(ctx context.Context, needs []recipes.Need, each func(host string, facts recipes.Facts)) (recipes.Facts, error) {
+	e.onlyQueries = true
 	r := e.start(ctx)
 	defer r.close()
 	var hosts []inventory.Host
@@ -47,6 +48,11 @@ func (r *run) gather(ctx context.Context, needs []recipes.Need, facts recipes.Fa
 	for _, h := range hosts {
 		for name, output := range answers.Of(h) {
 			facts.Add(h.Name, name, output)
+		}
+		for _, n := range of[h] {
+			if output, known := answers.Of(h)[n.Name]; known {
+				h.RecallFact(n, output)
+			}
 		}
 	}
 }

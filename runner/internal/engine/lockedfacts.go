@@ -48,7 +48,7 @@ func (b *builder) afterLocks(ctx context.Context, waited bool) bool {
 			b.gathered.hadWork[h.Name] = true
 		}
 	}
-	metOtherRun := waited || b.run.fleet.DoubtsFacts()
+	metOtherRun := waited || slices.ContainsFunc(b.gathered.needs, b.run.fleet.DoubtsFact)
 	changed := metOtherRun && b.refreshFacts(ctx)
 	if !changed {
 		confirmed := b.run.fleet.ConfirmPremises(ctx)

@@ -46,7 +46,7 @@ func (e Engine) start(ctx context.Context) *run {
 	}
 	shells := session.Config{Dialer: e.Dialer, Events: r.events, Timing: e.Timing, DialTimeout: cmp.Or(max(e.DialTimeout, 0), DefaultDialTimeout)}
 	shells.StopIfKilled = program.BuildOf(ctx).StopIfKilled
-	shells.Look = !e.Check || e.Premises != nil
+	shells.Look = !e.Check && !e.onlyQueries || e.Premises != nil
 	var premises Premises
 	if e.Premises != nil && !e.Check {
 		premises = *e.Premises

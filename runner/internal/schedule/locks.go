@@ -104,11 +104,13 @@ func (s *Scheduler) anyDiffers(hosts []*converge.Host) bool {
 // lockInOrder releases all locks and takes them one by one, in an order that all runs
 // share, so that no two runs wait for each other. If it does not get one, the run stops.
 //
-// A run that has already changed something keeps its locks. It then only waits for
+// A run that has already changed something keeps the locks of its stages. It then only waits for
 // locks that come later in the order, and a missing one fails only its host.
 func (s *Scheduler) lockInOrder(ctx context.Context, hosts []*converge.Host, d lockNeeds) {
 	started := s.Fleet.Changed()
-	if !started {
+	if started {
+		s.Fleet.Release(filter(s.Fleet.Hosts(), func(h *converge.Host) bool { return s.kept[h] && !d.required[h] }))
+	} else {
 		s.Fleet.ReleaseAll()
 	}
 	hosts = filter(hosts, func(h *converge.Host) bool { return !h.Failed() && !h.Lock.Unavailable() && !h.Lock.Held() })

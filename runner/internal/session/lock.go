@@ -41,13 +41,12 @@ func (s *Session) SetLock(l Lock) {
 
 func (s *Session) shellOptions() wire.Options {
 	o, l := wire.Options{State: s.host.Connection.State, OneShot: s.isOneShot}, &s.lock
-	o.Run = s.manager.id
+	o.Run, o.Scope, o.Within = s.manager.id, l.want.Scope, s.manager.within
 	if !l.want.Take {
 		o.Look = s.cfg.Look && !s.isOneShot
 		return o
 	}
-	o.Owner, o.Scope, o.LockWait = s.manager.owner, l.want.Scope, l.want.Wait
-	o.Within = s.manager.within
+	o.Owner, o.LockWait = s.manager.owner, l.want.Wait
 	o.Spare = l.spare
 	if IsControlNode(s.host) {
 		o.Owner += commandLabel()

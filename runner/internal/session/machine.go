@@ -13,8 +13,7 @@ type machine struct {
 	mu      sync.Mutex
 	left    sync.Cond
 	running []*use
-
-	lastVisitor string // see [machine.visitor]
+	visits  []visit
 }
 
 // access says what may run at the same time as a batch, provided that their claims do not conflict.

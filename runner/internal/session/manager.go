@@ -41,7 +41,7 @@ type Config struct {
 	// If it is nil, that is stopped like any other program.
 	InstallWait context.Context
 
-	// Look has shells that take no lock find out its [Visitor].
+	// Look has shells that take no lock see which run has had it last; see [Session.ViewLock].
 	Look bool
 
 	// StopIfKilled has a host stop a long script if this process dies; see [shell.standBy].

@@ -97,7 +97,7 @@ func (s *Session) do(ctx context.Context, b Batch, each func(Result)) error {
 		err := s.shell.dispatch(ctx, s.host.Name, &b, &s.manager.chains, func(r Result) { began = true; records.take(r) })
 		s.warnOfShortage()
 		if opens {
-			s.noteVisitor()
+			s.noteVisitors(fault.Is[*wire.LockedError](err))
 		}
 		if err == nil && len(b.Chain)+len(b.Scripts) > 0 {
 			s.lock.unrecorded = records.failed

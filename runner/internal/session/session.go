@@ -25,7 +25,7 @@ type Session struct {
 	lock lockState
 	kept []*Session // the login's other accounts; see [Session.Redirect]
 
-	visits map[Account]visits
+	locks  map[Account]lockHistory
 	pinned bool // see [Session.Pin]
 }
 

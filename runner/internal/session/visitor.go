@@ -2,52 +2,12 @@ package session
 
 import (
 	"cmp"
+	"slices"
+	"time"
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/session/wire"
 )
-
-// Visitor is the last shell of another run that has taken a lock. The zero value is none.
-type Visitor = wire.Visitor
-
-// visits is what a session has seen of the lock of one account.
-type visits struct {
-	last    Visitor
-	machine *machine // nil unless the lock was taken since last was seen
-}
-
-// Visitor returns the last visitor that the run has seen in an account of the host. Shells see it when they
-// take the lock, and others when they start, if [Config.Look] is set.
-func (s *Session) Visitor(in Account) Visitor {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	v := s.visits[in]
-	if v.machine == nil {
-		return v.last
-	}
-	return Visitor{Shell: cmp.Or(v.machine.visitor(""), v.last.Shell)}
-}
-
-// noteVisitor follows the first batch of a shell, or one that has taken the lock again.
-func (s *Session) noteVisitor() {
-	found := s.shell.wire.Visitor()
-	in := AccountOf(s.host)
-	v := s.visits[in]
-	switch {
-	case s.shell.wire.Lock() != "":
-		v.machine = s.manager.machine(s.shell.wire.Lock())
-		v.machine.visitor(found.Shell)
-	case found != Visitor{} || s.shell.lock.Take:
-		v.machine = nil
-	default:
-		return
-	}
-	v.last = Visitor{Shell: cmp.Or(found.Shell, v.last.Shell), Active: found.Active}
-	if s.visits == nil {
-		s.visits = map[Account]visits{}
-	}
-	s.visits[in] = v
-}
 
 // Account identifies one of the locks of a host.
 type Account struct{ login, becomes string }
@@ -61,11 +21,87 @@ func AccountOf(host inventory.Host) Account {
 	return a
 }
 
-// visitor records a shell unless it is empty, and returns the last one. Of several names for a machine,
-// only the first to take the lock sees it.
-func (m *machine) visitor(shell string) string {
+// LockView is what was known of a lock at some time. With the zero value, every other run counts as a later one.
+type LockView struct {
+	at   time.Time
+	seen wire.Visitor // by a shell without the lock
+}
+
+// InUse reports whether another run had the lock, or might take it again.
+func (v LockView) InUse() bool { return v.seen.Active }
+
+// lockHistory is what a session knows of the lock of one account.
+type lockHistory struct {
+	seen    wire.Visitor // by its last shell, unless that has tried the lock
+	taken   time.Time    // most recently
+	machine *machine     // nil until a shell has tried the lock
+}
+
+// visit is another run's line in a lock, which this run has replaced. Of several names for a machine, only the
+// first to take the lock sees it.
+type visit struct {
+	wire.Visitor
+	found time.Time
+}
+
+// ViewLock returns what the session knows of an account's lock now. See also [Config.Look].
+func (s *Session) ViewLock(in Account) LockView {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return LockView{at: time.Now(), seen: s.locks[in].seen}
+}
+
+// VisitedSince reports whether taking an account's lock has shown that another run may have had it after a view.
+// With inherited, the runs that this one succeeds do not count.
+func (s *Session) VisitedSince(in Account, view LockView, inherited bool) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	history := s.locks[in]
+	if history.machine == nil {
+		return false
+	}
+	later := history.machine.visitsSince(view.at, s.lock.want.Scope)
+	later = slices.DeleteFunc(later, func(v visit) bool { return inherited && s.succeeds(v.Shell) })
+	if len(later) > 0 && later[0].Shell == view.seen.Shell {
+		later = later[1:]
+	}
+	return len(later) > 0 || view.InUse() && history.taken.After(view.at)
+}
+
+// noteVisitors follows a batch that may have opened a shell, or taken the lock again.
+func (s *Session) noteVisitors(refused bool) {
+	in := AccountOf(s.host)
+	history := s.locks[in]
+	history.seen = wire.Visitor{}
+	found := s.shell.wire.Visitors()
+	switch {
+	case s.shell.lock.Take:
+		if id := s.shell.wire.Lock(); id != "" || history.machine == nil {
+			history.machine = s.manager.machine(id)
+		}
+		history.machine.addVisits(found)
+		if !refused {
+			history.taken = time.Now()
+		}
+	case len(found) > 0:
+		history.seen = found[0]
+	}
+	if s.locks == nil {
+		s.locks = map[Account]lockHistory{}
+	}
+	s.locks[in] = history
+}
+
+func (m *machine) addVisits(by []wire.Visitor) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.lastVisitor = cmp.Or(shell, m.lastVisitor)
-	return m.lastVisitor
+	for _, v := range by {
+		m.visits = append(m.visits, visit{v, time.Now()})
+	}
+}
+
+func (m *machine) visitsSince(at time.Time, scope string) []visit {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return slices.DeleteFunc(slices.Clone(m.visits), func(v visit) bool { return v.Scope != scope || v.found.Before(at) })
 }

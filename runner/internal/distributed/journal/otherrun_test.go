@@ -1,9 +1,9 @@
 package journal_test
 
 import (
-	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -35,13 +35,22 @@ func (l *lab) addingAlice(then sh.Script) setup {
 	})
 }
 
+// The worker of b1 may die at any page, and its successor then has the fact from the journal.
 func TestAWorkerRefusesAFactThatAnotherRunHasChanged(t *testing.T) {
 	t.Parallel()
-	l := newLab(t)
-	s := l.addingBob(func() { l.run(t.Context(), l.addingAlice("true")) })
-	got := l.run(l.engine(s).Client(t.Context()), s)
-	if got.Status == 0 || !got.mentions("another run has worked on the host") || !slices.Equal(l.words("b1", "members"), []string{"root+alice"}) {
-		t.Errorf("got %+v, with %v", got, l.files())
+	for last := -1; last < 6; last++ {
+		l := newLab(t)
+		s := l.addingBob(func() { l.run(t.Context(), l.addingAlice("true")) })
+		e := l.engine(s)
+		var died atomic.Bool
+		e.Dies = func(queue string, page int) bool { return queue == "b" && page == last && !died.Swap(true) }
+		got := l.run(e.Client(t.Context()), s)
+		members := strings.Join(l.words("b1", "members"), "")
+		refused := got.Status != 0 && got.mentions("another run has worked on the host") && members == "root+alice"
+		readAgain := died.Load() && got.Status == 0 && members == "root+alice+bob"
+		if !refused && !readAgain {
+			t.Errorf("page %d: got %+v, with %v", last, got, l.files())
+		}
 	}
 }
 

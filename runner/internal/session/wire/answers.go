@@ -154,7 +154,7 @@ func (a *answers) opening(o Options) error {
 	case o.Owner != "":
 		return a.lock(o)
 	case o.Look:
-		return a.look()
+		return a.look(o)
 	}
 	return nil
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// What the end mark of the lock says. Standard output has the identity of the lock with its [Visitor],
-// and then the state directory, or if the lock is held a line for each holder.
+// What the end mark of the lock says. Standard output has the identity of the lock with the [Visitor]s
+// of the machine and the scope, and then the state directory, or if the lock is held a line for each holder.
 const (
 	lockTaken   = 0
 	lockHeld    = 1
@@ -83,7 +83,11 @@ _hold() {
   [ -n "$_mine" ] || _line >>"$2" || return 4
 }
 _line() { printf '%%s\t%%s\t%%s\t%%s\t%%s\n' "$_owner" "$_group" "$_run" "$_pgid" $$; }
-_first() { [ "$1" != 9 ] || _visited "$2"; _line >"$2"; }
+_first() {
+  _visited "$2"
+  case $1 in 9) _before=${_visitor:-$_before} ;; 5) _inscope=${_visitor:-$_inscope} ;; esac
+  _line >"$2"
+}
 _joins() {
   _mine= _ok=1
   while IFS=$_tab read -r _o _g _r _p _i; do
@@ -200,7 +204,7 @@ _lock() {
   done
   _ends "$_disk"
   ! _spared || _ends "$_spare"
-  _now; _until=$((_t+%[6]d)) _tries=0 _naps=0 _id= _h= _visitor=
+  _now; _until=$((_t+%[6]d)) _tries=0 _naps=0 _id= _h= _before= _inscope=
   while :; do
     if _jobless; then
       umask 077; _try; _rc=$?; umask 022
@@ -210,11 +214,10 @@ _lock() {
     fi
     _naps=$((_naps+1))
     _now
-    if [ $_t -ge $_until ] && [ $_naps -gt 3 ]; then printf '%%s\n' "${_id:--}" "$_h"; return 1; fi
+    if [ $_t -ge $_until ] && [ $_naps -gt 3 ]; then printf '%%s\n' "${_id:--}$_tab$_before" "$_h"; return 1; fi
     _nap || return 3
   done
-  case $_rc in 0 | 5) _visited "$_lock" ;; esac
-  printf '%%s\n' "${_id:--}$_tab$_visitor" "$hrun_state"
+  printf '%%s\n' "${_id:--}$_tab$_before$_tab$_inscope" "$hrun_state"
   return $_rc
 }
 `
@@ -246,15 +249,19 @@ func lockProgram(o Options) string {
 	if o.LockWait > 0 {
 		wait++ // whole seconds are all that the shell counts
 	}
-	within := ""
-	if len(o.Within) > 0 {
-		within = "\t" + strings.Join(o.Within, "\t") + "\t"
-	}
 	try := onDisk
 	if o.Spare {
 		try = onDiskOrSpare
 	}
-	return jobRuns + noteVisitor + fmt.Sprintf(lock, sh.Quote(cmp.Or(o.Run, o.Owner)), sh.Quote(o.Owner), sh.Quote(o.Scope), scoped, ends, wait, sh.Quote(within), len(o.Within), try) + o.takeLock()
+	return jobRuns + findVisitor + fmt.Sprintf(lock, sh.Quote(cmp.Or(o.Run, o.Owner)), sh.Quote(o.Owner), sh.Quote(o.Scope), scoped, ends, wait, sh.Quote(o.withinList()), len(o.Within), try) + o.takeLock()
+}
+
+// withinList returns [Options.Within] with a tab on both sides of each run.
+func (o Options) withinList() string {
+	if len(o.Within) == 0 {
+		return ""
+	}
+	return "\t" + strings.Join(o.Within, "\t") + "\t"
 }
 
 // RunOf returns the run that a shell belongs to, from the text of a lock that it holds, or "".
@@ -278,8 +285,10 @@ func (o Options) lockTime() time.Duration {
 // locked is the outcome of the lock.
 func (s *Session) locked(status int, stdout, stderr string) error {
 	id, rest, _ := strings.Cut(stdout, "\n")
-	id, visitor, _ := strings.Cut(id, "\t")
-	s.visitor = Visitor{Shell: strings.TrimSpace(visitor)}
+	id, visitors, _ := strings.Cut(id, "\t")
+	ofMachine, ofScope, _ := strings.Cut(visitors, "\t")
+	s.addVisitor(Visitor{Shell: ofMachine})
+	s.addVisitor(Visitor{Scope: s.options.Scope, Shell: ofScope})
 	if id != "-" && s.Boot() != "" {
 		s.lock = s.Boot() + " " + id
 	}

@@ -138,7 +138,7 @@ func (o Options) program(nonce string, at time.Time) string {
 	case o.Owner != "":
 		program += lockProgram(o) + string(atomicwrite.Recover)
 	case o.Look:
-		program += "_run=" + sh.Quote(o.Run) + "\n" + look
+		program += lookProgram(o)
 	}
 	return program
 }

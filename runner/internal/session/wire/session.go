@@ -52,7 +52,7 @@ type Session struct {
 	boot    string
 
 	lock     string    // see [Session.Lock]
-	visitor  Visitor   // see [Session.Visitor]
+	visitors []Visitor // see [Session.Visitors]
 	yielded  bool      // see [Session.Yield]
 	shortage *Shortage // may be nil
 }
