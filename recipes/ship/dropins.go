@@ -14,12 +14,12 @@ import (
 // dropIns fails if a drop-in overrides the command or a variable of a release. It is a task rather than
 // a fact, so that it sees what earlier tasks write or repair.
 //
-// It asks systemd, not the process: a wrapper may change its variables, and a program may overwrite what
-// /proc shows of them. A process with the wrong values would also have done its harm by then.
+// It asks systemd-analyze, which reads the files as they are now. The running systemd may need a reload first,
+// and that is a change, for which a rolling update would drain the host. The process is no evidence either:
+// a wrapper may change its variables, and wrong values would have done their harm by then.
 type dropIns struct {
 	Service   string
 	GoingBack bool // must work in an emergency, so a variable only gets a warning
-	Early     bool // systemd may not have read the latest drop-ins yet
 
 	release   string   `definition:"-" digest:"-"` // its directory
 	variables []string `definition:"-" digest:"-"`
@@ -33,26 +33,39 @@ func (r rollout) dropIns() dropIns {
 func (d dropIns) String() string { return "drop-ins of " + d.Service }
 
 // Probe prints a line for each override of the command and, after a NUL, for each of a variable.
-// It reads the directory too, since systemd lists no drop-ins for a unit that does not exist yet.
 func (d dropIns) Probe() sh.Script {
-	script := "name=" + sh.Word(d.Service+".service") + " release=" + sh.Word(d.release) + `
-unit=/etc/systemd/system/$name
-show() { systemctl show --value -p "$1" "$name"; }
-loaded=$(show DropInPaths) || exit
+	return "name=" + sh.Word(d.Service+".service") + " release=" + sh.Word(d.release) + "\n" +
+		dumpUnit + findCommand + d.listVariables() + findUnset + findLaterFiles
+}
+
+// dumpUnit defines "setting", which prints the values of a setting, one on each line. It loads the drop-ins with
+// a stub, since the unit may not be installed yet, and may itself override a variable on purpose.
+const dumpUnit = `dump=$(
+	stub=$(mktemp -d) || exit
+	trap 'rm -rf "$stub"' EXIT
+	printf '%s\n' '[Unit]' DefaultDependencies=no '[Service]' ExecStart=/bin/true EnvironmentFile=/release >"$stub/$name"
+	SYSTEMD_LOG_LEVEL=debug SYSTEMD_LOG_TARGET=null systemd-analyze verify --man=no "$stub/$name" 2>/dev/null
+)
+setting() { printf '%s\n' "$dump" | sed -n "s/^[[:space:]]*$1: //p"; }
+`
+
+// untested follows the NUL if there are drop-ins, but no dump.
+const untested = "untested\n"
+
+// findCommand also looks elsewhere for drop-ins, since there is no dump if one makes the unit invalid.
+const findCommand = `loaded=$(systemctl show --value -p DropInPaths "$name") || exit
 set +f
-for f in "$unit.d"/*.conf $loaded; do
-	if grep -Eqs '^[[:space:]]*(ExecStart|WorkingDirectory)[[:space:]]*=' "$f"; then
+exists=
+for f in "/etc/systemd/system/$name.d"/*.conf $loaded $(setting 'DropIn Path'); do
+	[ -f "$f" ] || continue
+	exists=yes
+	if grep -Eq '^[[:space:]]*(ExecStart|WorkingDirectory)[[:space:]]*=' "$f"; then
 		printf '%s\n' "$f sets ExecStart or WorkingDirectory, which overrides every release"
 	fi
 done
 printf '\0'
-[ -n "$loaded" ] && [ -f "$unit" ] || exit 0
+[ -n "$exists" ] || exit 0
 `
-	if d.Early {
-		script += `[ "$(show NeedDaemonReload)" != yes ] || exit 0` + "\n"
-	}
-	return script + d.listVariables() + findUnset + findLaterFiles
-}
 
 // listVariables puts the release's assignments in $shipped, and their names in the arguments.
 func (d dropIns) listVariables() sh.Script {
@@ -63,13 +76,12 @@ func (d dropIns) listVariables() sh.Script {
 	return `shipped=$(echo; cat "$release` + environmentFile + `" "$release` + secretsFile + `" 2>/dev/null; echo .)
 ` + names + `
 [ $# != 0 ] || exit 0
+[ -n "$(setting 'DropIn Path')" ] || { printf %s ` + sh.Word(untested) + `; exit 0; }
 `
 }
 
-// findUnset leaves out the entries that systemctl quotes, whose values may have a name as a word.
-// An entry with a value only unsets a variable that has this value.
-const findUnset = `entries=$(show UnsetEnvironment) || exit
-printf '%s\n' "$entries" | sed -E 's/"([^"\\]|\\.)*"//g' | tr ' ' '\n' | while read -r entry; do
+// findUnset also compares values, since an entry with one only unsets a variable that has this value.
+const findUnset = `setting UnsetEnvironment | while IFS= read -r entry; do
 	for v do
 		case $entry in
 		"$v") ;;
@@ -78,23 +90,20 @@ $v=\"${entry#*=}\"
 "*) ;; *) continue ;; esac ;;
 		*) continue ;;
 		esac
-		grep '^[[:space:]]*UnsetEnvironment' "$unit" | grep -qw "$v" || echo "a drop-in unsets the release's $v"
+		echo "a drop-in unsets the release's $v"
 	done
 done
 `
 
-// findLaterFiles reads the files that systemd lists after the unit's own, which may override a variable on
-// purpose. Environment= cannot override one, since files take precedence; see systemd.exec(5).
-const findLaterFiles = `setting='^[[:space:]]*EnvironmentFile[[:space:]]*='
-if grep -q "$setting[[:space:]]*\$" "$unit"; then exit 0; fi
-files=$(show EnvironmentFiles) || exit
-case $files in
-"${release%/*}"/*) ;;
-*) echo "a drop-in has an empty EnvironmentFile=, which drops the release's environment and secrets"; exit 0 ;;
-esac
-printf '%s\n' "$files" | sed "1,$(grep -c "$setting" "$unit")d" | while read -r line; do
+// findLaterFiles reads the files that follow the stub's. Environment= cannot override a variable, since files
+// take precedence; see systemd.exec(5).
+const findLaterFiles = `if [ "$(setting EnvironmentFile | sed -n 1p)" != /release ]; then
+	echo "a drop-in has an empty EnvironmentFile=, which drops the release's environment and secrets"
+	exit 0
+fi
+setting EnvironmentFile | sed 1d | while IFS= read -r pattern; do
 	IFS=
-	for file in ${line%" (ignore_errors="*}; do
+	for file in ${pattern#-}; do
 		[ -f "$file" ] || continue
 		for v do
 			if grep -q "^[[:space:]]*$v[[:space:]]*=" "$file"; then printf '%s\n' "a drop-in loads $file, which overrides the release's $v"; fi
@@ -102,12 +111,22 @@ printf '%s\n' "$files" | sed "1,$(grep -c "$setting" "$unit")d" | while read -r 
 	done
 done`
 
+// findOverrides prints "overridden" if a restart would not give the installed release its own command and variables.
+func (s Service) findOverrides() sh.Script {
+	installed := dropIns{Service: s.Name, GoingBack: true, release: s.currentLink() + "/.."}
+	return "if " + sh.Subshell(installed.Probe()) + ` | tr -d '\0' | grep -qvx ` + sh.Word(strings.TrimSpace(untested)) + "; then echo overridden; fi\n"
+}
+
 func (dropIns) Sample() (before, after string) { return "", "" }
 
 func (d dropIns) Plan(got string) (tasks.Change, error) {
 	command, variables, _ := strings.Cut(got, "\x00")
+	variables, isUntested := strings.CutPrefix(variables, untested)
 	err := &overriddenError{service: d.Service, found: command + variables}
 	switch {
+	case err.found == "" && isUntested:
+		return tasks.Change{Warning: warning.IgnoredSetting.Labelf("service %s: a drop-in may override the release's variables; "+
+			"hrun cannot tell, since systemd-analyze is missing or cannot load the drop-ins", d.Service)}, nil
 	case err.found == "":
 		return tasks.Change{}, nil
 	case d.GoingBack && command == "":

@@ -8,12 +8,11 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
-	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
-// checkLaterWork tests the drop-ins again at the end of the service's stage, if other work follows there, and
+// testLaterWork tests the drop-ins again at the end of the service's stage, if other work follows there, and
 // of each later stage that writes one. The host's last task must be the service's.
-func (r rollout) checkLaterWork(own *recipes.Host, always bool) {
+func (r rollout) testLaterWork(own *recipes.Host) {
 	last, place, play := own.Work[len(own.Work)-1], program.UserSite(), program.PlayOf(own)
 	ends := program.StageEndsOf[recipes.Host](play.Context(), play, own.Name)
 	*ends = append(*ends, func(h *recipes.Host) error {
@@ -21,24 +20,31 @@ func (r rollout) checkLaterWork(own *recipes.Host, always bool) {
 		if h == own {
 			later = workAfter(last, later)
 		}
-		writers := slices.DeleteFunc(slices.Clone(later), func(w recipes.Work) bool { return !r.writesDropIn(w.Task) })
-		tags := last.Tags()
-		switch {
-		case len(writers) > 0: // a run may select one without the service
-			tags = writers[0].Tags()
-		case h != own, len(later) == 0 && !always:
-			return nil
+		causes := r.dropInWriters(later)
+		if h == own && len(later) > 0 { // any of it may write an environment file
+			causes = append(causes, last)
 		}
 		defer program.AddFrom(h, place)()
-		if slices.ContainsFunc(writers, leavesReloadToHandler) {
-			h.Flush()
-		}
-		check := recipes.RoleFunc(func(h *recipes.Host) error {
-			h.Task(r.dropIns())
-			return nil
-		})
-		return recipes.Tagged(check, tags...).On(h)
+		r.testDropIns(h, causes)
+		return nil
 	})
+}
+
+// testDropIns adds a test that runs whenever a filter selects one of the causes. Each set of tags gets its own,
+// since one with all the tags would be skipped with any of them.
+func (r rollout) testDropIns(h *recipes.Host, causes []recipes.Work) {
+	test := recipes.RoleFunc(func(h *recipes.Host) error {
+		h.Task(r.dropIns())
+		return nil
+	})
+	var sets [][]string
+	for _, w := range causes {
+		sets = append(sets, w.Tags())
+	}
+	slices.SortFunc(sets, slices.Compare)
+	for _, tags := range slices.CompactFunc(sets, slices.Equal) {
+		h.AddError(recipes.Tagged(test, tags...).On(h))
+	}
 }
 
 // workAfter goes by the title, since another service of the stage moves the work.
@@ -47,13 +53,10 @@ func workAfter(last recipes.Work, all []recipes.Work) []recipes.Work {
 	return all[i+1:]
 }
 
-func (s Service) writesDropIn(t tasks.Task) bool {
-	e, _ := effect.Of(t, "")
-	return slices.ContainsFunc(e.Alters, func(r tasks.Resource) bool { return strings.Contains(r.Name+"/", "/"+s.unitName()+".d/") })
-}
-
-// leavesReloadToHandler reports whether systemd reads the work's drop-in only when a handler restarts the service.
-func leavesReloadToHandler(w recipes.Work) bool {
-	_, reloads := w.Task.(systemd.DropIn)
-	return !reloads && len(w.Notify) > 0
+func (s Service) dropInWriters(all []recipes.Work) []recipes.Work {
+	isDropIn := func(r tasks.Resource) bool { return strings.Contains(r.Name+"/", "/"+s.unitName()+".d/") }
+	return slices.DeleteFunc(slices.Clone(all), func(w recipes.Work) bool {
+		e, _ := effect.Of(w.Task, "")
+		return !slices.ContainsFunc(e.Alters, isDropIn)
+	})
 }

@@ -1,7 +1,6 @@
 package ship
 
 import (
-	"errors"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/program"
@@ -30,15 +29,12 @@ func (r rollout) add(h *recipes.Host, installation []tasks.Task) {
 	history := r.found.historyWith(r.to.name, r.Keep)
 	guard := r.guard(history)
 	h.Task(guard)
+	if !r.found.unfinished { // a failure here would leave an unchecked release running
+		r.testDropIns(h, append(r.dropInWriters(h.Work), h.Work[len(h.Work)-1]))
+	}
 	program.AddLeftOut(program.PlayOf(h).Context(), r.ifLeftOut(h, guard.String()))
 	if r.Release == "" && slices.Contains(r.found.present, r.to.name) {
 		h.Task(r.added())
-	}
-	isLatest := len(r.found.healthy) > 0 && r.found.healthy[0].name == r.to.name
-	if !isLatest && !r.found.unfinished { // a failure here would leave an unchecked release running
-		early := r.dropIns()
-		early.Early = true
-		h.Task(early)
 	}
 	if r.found.otherSecrets {
 		h.Task(r.concealReleases(h.Host))
@@ -58,23 +54,20 @@ func (r rollout) add(h *recipes.Host, installation []tasks.Task) {
 	}
 	r.flushOthers(h)
 
+	isLatest := len(r.found.healthy) > 0 && r.found.healthy[0].name == r.to.name
 	switch {
 	case len(r.found.healthy) == 0:
-		h.Try(r.activate).Rollback(r.withdraw)
+		h.Try(r.testAndActivate).Rollback(r.withdraw)
 	case isLatest: // it has been healthy here, so an older release is no remedy
 		if r.found.otherProcess && !r.found.unfinished { // no file will change
 			h.Task(command.Run{Name: "replace the process of another release of " + r.Name, Script: "true"}).Notify(r.restart(h))
 		}
-		r.writeUnit(h, r.to)
-		if !r.found.unfinished { // otherwise the unchecked release must be replaced first
-			h.Task(r.dropIns())
-		}
-		h.AddError(r.start(h))
+		h.AddError(r.activate(h))
 	case r.found.unfinished:
-		h.Try(r.activate).Rollback(r.revert)
+		h.Try(r.testAndActivate).Rollback(r.revert)
 	default:
-		h.Try(r.load).Rollback(r.unload)
-		h.Try(r.start).Rollback(r.revert)
+		h.Task(r.dropIns()) // it can now compare the release's values; outside the block, whose rollback restarts the service
+		h.Try(r.activate).Rollback(r.revert)
 	}
 
 	if r.Release == "" {
@@ -86,16 +79,23 @@ func (r rollout) add(h *recipes.Host, installation []tasks.Task) {
 			h.Task(file.Absent{Path: r.dir(name), Recursive: true})
 		}
 	}
-	r.checkLaterWork(h, isLatest && r.found.unfinished)
+	if isLatest && r.found.unfinished { // the unchecked release had to be replaced first
+		h.Task(r.dropIns())
+	}
+	r.testLaterWork(h)
 }
 
 // ifLeftOut says what a filter means for the work of an earlier run, if it leaves out a task of the service.
 func (r rollout) ifLeftOut(h *recipes.Host, task string) program.LeftOut {
 	rule := program.LeftOut{Host: h.Name, Task: task}
 	found := r.found
-	if found.unfinished { // a restart would start a release that nothing checks or takes back
+	switch {
+	case found.unfinished: // a restart would start a release that nothing checks or takes back
 		rule.HoldsBack = r.owns
 		rule.Why = "a release of " + r.Name + " is unfinished, and this run leaves it out"
+	case found.overridden: // a restart would apply a drop-in that a full run refuses
+		rule.HoldsBack = r.owns
+		rule.Why = "a drop-in overrides the release of " + r.Name + ", and this run leaves the service out"
 	}
 	isUpdatePending := slices.Contains(found.updates, program.UpdateMarker(h.Rolling.Name).File())
 	finishesWork := isUpdatePending || found.restartPending && !found.unfinished
@@ -114,34 +114,20 @@ func (r rollout) restart(h *recipes.Host) *recipes.Handler {
 	return h.Handler(r.restartName(), systemd.Restart(r.unitName()))
 }
 
-func (r rollout) writeUnit(h *recipes.Host, of release) {
-	h.Task(systemd.UnitFile{Name: r.unitName(), Body: of.unit}).Notify(r.restart(h))
-}
-
-// switchTo must follow [rollout.writeUnit].
 func (r rollout) switchTo(h *recipes.Host, to release) {
+	h.Task(systemd.UnitFile{Name: r.unitName(), Body: to.unit}).Notify(r.restart(h))
 	h.Task(file.Link{Path: r.currentLink(), Target: "releases/" + to.name + filesDir}).Notify(r.restart(h))
 	h.Task(r.enable()) // on its own, so that a crash is left to the wait, which shows the log
 	h.Flush()
 	h.Task(systemd.Unit{Name: r.unitName(), State: systemd.Started})
 }
 
-// load makes systemd read the release's unit with its drop-ins, and leaves the process as it is.
-func (r rollout) load(h *recipes.Host) error {
-	r.writeUnit(h, r.to)
+func (r rollout) testAndActivate(h *recipes.Host) error {
 	h.Task(r.dropIns())
-	return nil
+	return r.activate(h)
 }
 
-// unload does not restart the service, which would get the values of a refused drop-in.
-func (r rollout) unload(h *recipes.Host) error {
-	r.writeUnit(h, r.found.healthy[0])
-	return nil
-}
-
-func (r rollout) activate(h *recipes.Host) error { return errors.Join(r.load(h), r.start(h)) }
-
-func (r rollout) start(h *recipes.Host) error {
+func (r rollout) activate(h *recipes.Host) error {
 	r.switchTo(h, r.to)
 	h.Task(healthy{service: r.Service, release: r.to.name, saved: r.Release != ""}.await())
 	return nil
@@ -149,7 +135,6 @@ func (r rollout) start(h *recipes.Host) error {
 
 func (r rollout) revert(h *recipes.Host) error {
 	last := r.found.healthy[0]
-	r.writeUnit(h, last)
 	r.switchTo(h, last)
 	h.Task(healthy{service: r.Service, release: last.name, saved: true, again: true}.await())
 	return nil

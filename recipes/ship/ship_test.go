@@ -110,7 +110,7 @@ func TestOnlyHealthyReleasesAreKeptAndReturnedTo(t *testing.T) {
 		if !slices.Equal(removed, want) {
 			t.Errorf("release %q removes %q, want %q", release, removed, want)
 		}
-		if units := tasksOf[systemd.UnitFile](t, printed, s); len(units) != 3 || units[1].Body != "# "+latest+"\n" || units[2] != units[1] {
+		if units := tasksOf[systemd.UnitFile](t, printed, s); len(units) != 2 || units[1].Body != "# "+latest+"\n" {
 			t.Errorf("release %q does not roll back to the latest one: %v", release, units)
 		}
 	}

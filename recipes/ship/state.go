@@ -30,6 +30,7 @@ type state struct {
 	otherSecrets   bool // a release has secrets that are not the service's
 	unfinished     bool // the installed unit is not that of the latest healthy release
 	restartPending bool
+	overridden     bool // a drop-in overrides the installed release
 	otherProcess   bool // the process is not that of the installed unit
 	credentials    bool // the unit of a release has LoadCredential= or a similar setting
 }
@@ -60,7 +61,7 @@ func (s Service) probe() sh.Script {
 echo "machine $(uname -m)"
 command -v curl >/dev/null || echo no-curl
 ` + s.findConflicts() + s.readHistory() + `[ -z "$history" ] || printf '%s\n' "$history" | sed 's/^/history /' || exit
-` + s.findUnfinished() + `set +f
+` + s.findUnfinished() + s.findOverrides() + `set +f
 ` + s.findPending() + `for d in ` + sh.Word(s.releasesDir()) + `/*; do
 	case ${d##*/} in *[!0-9a-f-]*) continue ;; esac
 	echo "release ${d##*/}"
@@ -122,6 +123,8 @@ func (s Service) parse(printed string) (found state, err error) {
 			found.lacksCurl = true
 		case "unfinished":
 			found.unfinished = true
+		case "overridden":
+			found.overridden = true
 		case "update":
 			found.updates = append(found.updates, value)
 		case "restart-pending":

@@ -87,14 +87,15 @@ func TestLabDropInLeavesTheServiceAsItWas(t *testing.T) {
 
 	t.Log("a first release")
 	box.Sh("box", writeDropIn(overriding))
-	wantRefusal(t, applyStrictly(t, box, onBox{withVariable("v1")}), overridden)
-	box.Sh("box", "! systemctl cat app && ! test -e /var/lib/app/given && rm "+dropInDir+"/local.conf")
+	_, err := box.Try(onBox{withVariable("v1")})
+	wantRefusal(t, err, overridden)
+	box.Sh("box", "! systemctl cat app && ! test -e /opt/app && rm "+dropInDir+"/local.conf")
 
 	box.Apply(onBox{withVariable("v1")})
 	const state = "echo " + mainPID + "; cat /etc/systemd/system/app.service /opt/app/healthy; readlink /opt/app/current"
 	before := box.Sh("box", state)
 	for _, reload := range []sh.Script{"systemctl daemon-reload", "true"} {
-		for lines, why := range map[string]string{overriding: overridden, "ExecStart=\nExecStart=/bin/sleep 999": "sets ExecStart"} {
+		for lines, why := range map[string]string{overriding: overridden, "UnsetEnvironment=KEY=shipped": overridden, "ExecStart=\nExecStart=/bin/sleep 999": "sets ExecStart"} {
 			t.Logf("a later one, after %q and %s", lines, reload)
 			box.Sh("box", writeDropIn(lines)+" && "+reload)
 			_, err := box.Try(onBox{withVariable("v2")})
@@ -107,10 +108,11 @@ func TestLabDropInLeavesTheServiceAsItWas(t *testing.T) {
 		}
 	}
 
-	t.Log("a strict plan, with a drop-in that systemd has not read")
+	t.Log("a check, with a drop-in that systemd has not read")
 	box.Sh("box", writeDropIn(overriding))
-	wantRefusal(t, applyStrictly(t, box, onBox{withVariable("v2")}), overridden)
-	box.Sh("box", "cmp /etc/systemd/system/app.service /opt/app/current/../unit")
+	_, err = runner.New(box.Inventory, box.Options()).Check(t.Context(), onBox{withVariable("v2")})
+	wantRefusal(t, err, overridden)
+	box.Sh("box", "systemctl show -p NeedDaemonReload app | grep =yes")
 
 	t.Log("an earlier task removes the drop-in")
 	box.Apply(onBox{recipes.RoleFunc(func(h *recipes.Host) error {
@@ -126,7 +128,7 @@ func TestLabDropInLeavesTheServiceAsItWas(t *testing.T) {
 	var shown strings.Builder
 	options := box.Options()
 	options.Reporter = report.Func(func(e report.Event) { fmt.Fprintf(&shown, "%+v\n", e) })
-	_, err := runner.New(box.Inventory, options).Apply(t.Context(), onBox{back})
+	_, err = runner.New(box.Inventory, options).Apply(t.Context(), onBox{back})
 	must(t, err)
 	box.Sh("box", "grep -a KEY=v1 /proc/"+mainPID+"/environ")
 	if !strings.Contains(shown.String(), overridden) {
@@ -174,7 +176,7 @@ func TestLabDropInAfterTheService(t *testing.T) {
 		{followed{task: dropIn(overriding)}, overridden, "grep -x shipped /var/lib/app/given"},
 		{followed{task: dropIn(overriding), ownStage: true}, overridden, "grep -x shipped /var/lib/app/given"},
 		{followed{task: dropIn("WorkingDirectory=/")}, "sets ExecStart or WorkingDirectory", "systemctl is-active app"},
-		{followed{task: plain(overriding)}, overridden, "true"},
+		{followed{task: plain(overriding)}, overridden, "grep -x shipped /var/lib/app/given"},
 	} {
 		_, err := box.Try(c.recipe)
 		wantRefusal(t, err, c.why)
@@ -197,4 +199,55 @@ func TestLabDropInAfterTheService(t *testing.T) {
 	t.Log("only the file of a drop-in")
 	_, err := box.Try(followed{task: file.Content{Path: "/etc/adds", Body: "KEY=local\n"}})
 	wantRefusal(t, err, overridden)
+}
+
+// drained has a task with the tag "motd", and then the service, in an update that drains the host.
+func drained(version, motd string) onBox {
+	return onBox{recipes.RoleFunc(func(h *recipes.Host) error {
+		h.RollingUpdate(&recipes.Rolling{
+			Name: "update", Before: []tasks.Task{file.Content{Path: "/srv/drained"}}, After: []tasks.Task{file.Absent{Path: "/srv/drained"}},
+		})
+		h.Task(file.Content{Path: "/etc/motd", Body: motd}).Tags("motd")
+		return withVariable(version).On(h)
+	})}
+}
+
+func TestLabRefusedDropInOnADrainedHost(t *testing.T) {
+	box := boxWithFiles(t)
+	box.Apply(drained("v1", "a"))
+	const process, pending = "echo " + mainPID + "; cat /var/lib/app/given", "find /srv /var/lib/hrun/owed -maxdepth 1 -type f"
+	before := box.Sh("box", process)
+	options := box.Options()
+	options.Filter.Tags = []string{"motd"}
+	onlyMotd := runner.New(box.Inventory, options)
+
+	box.Sh("box", writeDropIn(overriding))
+	_, err := box.Try(drained("v2", "a"))
+	wantRefusal(t, err, overridden)
+	left := box.Sh("box", pending)
+	if left != "" {
+		t.Errorf("the refusal has left\n%s", left)
+	}
+
+	t.Log("a refusal that needs the values of the uploaded release, and then a run without the service")
+	box.Sh("box", writeDropIn("UnsetEnvironment=KEY=shipped"))
+	_, err = box.Try(drained("v2", "a"))
+	wantRefusal(t, err, overridden)
+	_, err = onlyMotd.Apply(t.Context(), drained("v2", "b"))
+	must(t, err)
+	after := box.Sh("box", process)
+	if after != before {
+		t.Errorf("the service had\n%s\nand now has\n%s", before, after)
+	}
+
+	t.Log("a harmless drop-in that systemd has not read")
+	box.Sh("box", writeDropIn("MemoryMax=1G"))
+	must(t, applyStrictly(t, box, drained("v2", "b")))
+	box.Sh("box", "grep -a KEY=v2 /proc/"+mainPID+`/environ && [ -z "$(`+pending+`)" ]`)
+	summary, err := box.Try(drained("v2", "b"))
+	must(t, err)
+	counts := summary.Hosts["box"]
+	if counts.Changed != 0 || counts.Trips != 2 {
+		t.Errorf("a second run has %+v", counts)
+	}
 }
