@@ -3,6 +3,11 @@
 //
 // If psql is missing or the server cannot be reached, Plan returns an error, so check mode
 // waits for the tasks that install and start it.
+//
+// A recipe that changes the server's settings must call Host.Flush before these tasks, or else
+// a server that a bad setting has stopped fails them before its pending restart. On Debian,
+// restart and start the cluster's own unit, such as postgresql@15-main, because the unit
+// postgresql is active even while the server is down.
 package postgresql
 
 import (

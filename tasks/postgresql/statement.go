@@ -2,14 +2,26 @@ package postgresql
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"errors"
+	"fmt"
+	"strings"
 
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // Statement runs SQL unless a condition shows that its work is done. It covers what has no
 // task of its own, such as extensions, schemas and settings.
+//
+// The statements are one transaction. If the server does not allow one of them there, such as
+// VACUUM, hrun commits the earlier ones and runs it alone; so it does for CALL, and for a DO
+// block that may commit. SQL with its own BEGIN or COMMIT, backslash commands or COPY FROM STDIN
+// goes to psql as it is.
+//
+// Such SQL can stop halfway, which leaves a marker on the host. If Unless is then true, the task
+// fails until you have finished or undone the work. If it is false, all of the SQL runs again.
 type Statement struct {
 	Name     string // says what it ensures, such as "extension pg_trgm"
 	Database string // empty means that of the login
@@ -43,19 +55,58 @@ func (s Statement) String() string {
 // Secrets returns the password of the login.
 func (s Statement) Secrets() []sh.Secret { return []sh.Secret{s.Login.Password} }
 
-// Probe prints the value of Unless, in a read-only transaction.
-func (s Statement) Probe() sh.Script { return s.Login.in(s.Database).probe("(" + s.Unless + "\n)") }
+// unfinished precedes the path of a marker that exists.
+const unfinished = "unfinished "
+
+// locateMarker names the marker after the task, not its SQL, so that it outlasts a correction.
+func (s Statement) locateMarker() sh.Script {
+	return sh.Script(fmt.Sprintf(`marker="$hrun_state"/postgresql/unfinished-%.8x`+"\n", sha256.Sum256([]byte(s.String()))))
+}
+
+func (s Statement) condition() sh.Script { return s.Login.in(s.Database).probe("(" + s.Unless + "\n)") }
+
+// Probe prints the marker of unfinished work, and the value of Unless in a read-only transaction.
+func (s Statement) Probe() sh.Script {
+	return s.locateMarker() + `[ ! -e "$marker" ] || printf '` + unfinished + `%s\n' "$marker"` + "\n" + s.condition()
+}
 
 // Plan runs the SQL unless the condition holds.
 func (s Statement) Plan(got string) (c tasks.Change, err error) {
 	if err := s.Validate(); err != nil {
 		return c, err
 	}
-	done, err := decode[bool](got)
-	if err == nil && !done {
-		c.Add(tasks.Step{Field: "statement", Was: "pending", Want: "done", Op: tasks.Run, Do: s.Login.in(s.Database).Script(s.SQL)})
+	rest, marked := strings.CutPrefix(got, unfinished)
+	var path string
+	if marked {
+		path, got, _ = strings.Cut(rest, "\n")
 	}
-	return c, err
+	done, err := decode[bool](got)
+	switch {
+	case err != nil:
+		return c, err
+	case !done:
+		c.Add(tasks.Step{Field: "statement", Was: "pending", Want: "done", Op: tasks.Run, Do: s.run()})
+	case marked:
+		return c, fmt.Errorf("an earlier run did not finish the SQL, so Unless may be true for only a part of it; "+
+			"either undo that part, or finish the work by hand and remove %s", path)
+	}
+	return c, nil
+}
+
+// run keeps the marker only if a part of the work could be taken for all of it. After a lost
+// connection, the server may still be working, so only an error in the SQL (status 3) can rule that out.
+func (s Statement) run() sh.Script {
+	return s.locateMarker() + `earlier=; [ ! -e "$marker" ] || earlier=yes
+if { [ -n "$hrun_state" ] && mkdir -p "${marker%/*}" && true >"$marker"; } 2>/dev/null; then
+	` + atomicwrite.Sync + ` "$marker" "${marker%/*}" "$hrun_state" 2>/dev/null || :
+fi
+` + s.Login.in(s.Database).transaction(s.SQL) + `if [ "$status" = 0 ]; then rm -f "$marker"; exit; fi
+if [ -n "$untouched" ] && [ -z "$earlier" ]; then rm -f "$marker"; exit "$status"; fi
+if [ "$status" = 3 ]; then
+	case $` + sh.Subshell(s.condition()) + ` in *'` + marker + `false'* | *'` + marker + `null'*) rm -f "$marker"; exit 3 ;; esac
+fi
+[ -e "$marker" ] || echo "a part of the SQL may have taken effect; the next run cannot tell, because $marker cannot be written" >&2
+exit "$status"`
 }
 
 // Sample simulates a statement that has not run yet.
