@@ -3,6 +3,7 @@ package deploy
 
 import (
 	"errors"
+	"fmt"
 
 	"github.com/hrun-dev/hrun/files"
 	"github.com/hrun-dev/hrun/recipes"
@@ -55,16 +56,20 @@ type database struct{ password sh.Secret }
 
 func (d database) On(h *recipes.Host) error {
 	const conf = "/etc/postgresql/15/main/"
-	restart := h.Handler("restart postgresql", systemd.Restart("postgresql@15-main"))
+	const unit = "postgresql@15-main" // the unit postgresql is active even while the server is down
+	const dump = "/var/backups/shop/shop.dump"
+	restart := h.Handler("restart postgresql", systemd.Restart(unit))
 	h.Do(packages.Set{Names: []string{"postgresql"}})
 	h.DoThen(file.Content{Path: conf + "conf.d/shop.conf", Body: "listen_addresses = '*'\n"}, restart)
 	h.DoThen(file.Line{Path: conf + "pg_hba.conf", Line: "host shop shop samenet scram-sha-256"}, restart)
-	h.Do(systemd.Running("postgresql"),
+	h.Flush() // restart before the role, which would fail if a bad setting has stopped the server
+	h.Do(systemd.Running(unit),
 		postgresql.Role{Name: "shop", Password: d.password},
 		postgresql.Database{Name: "shop", Owner: "shop"},
 		file.Directory{Path: "/var/backups/shop", Owner: "postgres:postgres", Mode: 0o700},
+		// pg_dump empties its file first, so it must not write to the last good backup.
 		systemd.Timer{Name: "shop-backup", User: "postgres", OnCalendar: []string{"daily"},
-			Command: "/usr/bin/pg_dump -Fc -f /var/backups/shop/shop.dump shop"})
+			Command: fmt.Sprintf("/bin/sh -c 'pg_dump -Fc -f %[1]s.new shop && mv %[1]s.new %[1]s'", dump)})
 	return nil
 }
 

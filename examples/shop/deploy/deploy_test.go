@@ -38,3 +38,10 @@ func TestBadReleaseStopsAtTheFirstHost(t *testing.T) {
 		t.Errorf("the release has not stopped at web1:\n%s", run)
 	}
 }
+
+func TestDatabaseRestartsBeforeItIsUsed(t *testing.T) {
+	before, _, _ := strings.Cut(simulate(t).Apply(), "postgresql role shop")
+	if !strings.Contains(before, "handler restart postgresql") {
+		t.Errorf("the role comes before the restart:\n%s", before)
+	}
+}
