@@ -31,8 +31,12 @@ func Inventory(t testing.TB, text string) *inventory.Inventory {
 // [Secrets]. If a recipe asks for a [recipes.Play.Result], the play ends there, and a [World]
 // builds the rest as a run does.
 //
-// As in a program, a recipe gets its defaults and the inventory's parameters from [recipes.Bind],
-// and is refused if it lacks a required one.
+// Unlike the hrun command, Build applies neither a recipe's WithDefaults nor its parameters in
+// the inventory. For those, wrap the recipe in [recipes.Bind], with the name of its variable:
+//
+//	play := recipestest.Build(t, inv, recipes.Bind("shop", Recipe{}))
+//
+// A recipe that lacks a required parameter is refused.
 func Build(t testing.TB, inv *inventory.Inventory, rs ...recipes.Recipe) *recipes.Play {
 	t.Helper()
 	return BuildKnowing(t, nil, inv, rs...)
