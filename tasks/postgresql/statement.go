@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -15,13 +16,9 @@ import (
 // Statement runs SQL unless a condition shows that its work is done. It covers what has no
 // task of its own, such as extensions, schemas and settings.
 //
-// The statements are one transaction. If the server does not allow one of them there, such as
-// VACUUM, hrun commits the earlier ones and runs it alone; so it does for CALL, and for a DO
-// block that may commit. SQL with its own BEGIN or COMMIT, backslash commands or COPY FROM STDIN
-// goes to psql as it is.
-//
-// Such SQL can stop halfway, which leaves a marker on the host. If Unless is then true, the task
-// fails until you have finished or undone the work. If it is false, all of the SQL runs again.
+// Each statement commits on its own, so put BEGIN and COMMIT around those that belong together.
+// SQL that stops halfway leaves a marker on the host. If Unless is then true, the task fails until
+// you have finished or undone the work. If it is false, all of the SQL runs again.
 type Statement struct {
 	Name     string // says what it ensures, such as "extension pg_trgm"
 	Database string // empty means that of the login
@@ -93,20 +90,33 @@ func (s Statement) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
+// divisible matches SQL that may commit more than once, apart from its last semicolon.
+var divisible = lazyregexp.New(`(?i);|\\|\b(call|concurrently)\b`)
+
 // run keeps the marker only if a part of the work could be taken for all of it. After a lost
 // connection, the server may still be working, so only an error in the SQL (status 3) can rule that out.
 func (s Statement) run() sh.Script {
-	return s.locateMarker() + `earlier=; [ ! -e "$marker" ] || earlier=yes
-if { [ -n "$hrun_state" ] && mkdir -p "${marker%/*}" && true >"$marker"; } 2>/dev/null; then
+	apply := s.apply() + `if [ "$status" = 0 ]; then rm -f "$marker"; exit; fi` + "\n"
+	if !divisible().MatchString(strings.TrimRight(s.SQL, "; \t\r\n")) {
+		return s.locateMarker() + apply + `exit "$status"`
+	}
+	return s.locateMarker() + `if { [ -n "$hrun_state" ] && mkdir -p "${marker%/*}" && true >"$marker"; } 2>/dev/null; then
 	` + atomicwrite.Sync + ` "$marker" "${marker%/*}" "$hrun_state" 2>/dev/null || :
 fi
-` + s.Login.in(s.Database).transaction(s.SQL) + `if [ "$status" = 0 ]; then rm -f "$marker"; exit; fi
-if [ -n "$untouched" ] && [ -z "$earlier" ]; then rm -f "$marker"; exit "$status"; fi
-if [ "$status" = 3 ]; then
+` + apply + `if [ "$status" = 3 ]; then
 	case $` + sh.Subshell(s.condition()) + ` in *'` + marker + `false'* | *'` + marker + `null'*) rm -f "$marker"; exit 3 ;; esac
 fi
 [ -e "$marker" ] || echo "a part of the SQL may have taken effect; the next run cannot tell, because $marker cannot be written" >&2
 exit "$status"`
+}
+
+// apply runs the SQL, and sets $status. It drops psql's shortened quotation of the SQL from an error,
+// because a part of a secret would not be masked.
+func (s Statement) apply() sh.Script {
+	return `{ errors=$(` + sh.Group(s.Login.in(s.Database).Script(s.SQL)) + ` 2>&1 >&3 3>&-); } 3>&1
+status=$?
+[ -z "$errors" ] || printf '%s\n' "$errors" | sed '/^LINE [0-9]*: .*\.\.\./{N;d;}' >&2
+`
 }
 
 // Sample simulates a statement that has not run yet.
