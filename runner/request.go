@@ -70,7 +70,7 @@ func (c *Client) request(ctx context.Context, dryRun bool) (*request, error) {
 		q.mask.AddHost(h)
 	}
 	q.mask.FollowSet(secret.Of(c.inv))
-	if program.BuildOf(ctx).AdHoc {
+	if build := program.BuildOf(ctx); build.AdHoc || build.MasksStore {
 		q.secrets.ReadAll(ctx)
 	}
 	if c.options.Limit == "" {

@@ -54,6 +54,9 @@ type Options struct {
 	// file, so all stored secrets are masked. A setting that hrun lacks only warns.
 	AdHoc bool
 
+	// MasksStore has all stored secrets masked, for a command that shows text from hosts without building their recipes.
+	MasksStore bool
+
 	// RawOutput leaves the standard output of an ad hoc command unmasked, and makes it an error if
 	// that is cut.
 	RawOutput bool

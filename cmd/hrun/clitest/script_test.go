@@ -35,6 +35,7 @@ func TestMain(m *testing.M) {
 		"hrun-app":      func() { os.Exit(cli.Main(cli.Of("app", "a program with a password", app{}))) },
 		"hrun-page":     func() { os.Exit(cli.Main(cli.Of("page", "one file", page{Greeting: "Hello"}))) },
 		"hrun-compiler": compiler,
+		"hrun-unit":     func() { os.Exit(cli.Main(cli.Of("unit", "a service and its file", unit{}))) },
 		"hrun-role":     func() { os.Exit(cli.Main(cli.Of("site", "an Ansible role", borrower{}))) },
 		"hrun-gorole":   goRoleProgram,
 		"hrun-stored":   storedProgram,

@@ -235,7 +235,10 @@ control() {
 	*,enable | *,disable)
 		if command -v update-rc.d >/dev/null; then update-rc.d "$unit" "$1"; elif [ "$1" = enable ]; then chkconfig "$unit" on; else chkconfig "$unit" off; fi ;;
 	*) limited "/etc/init.d/$unit" "$1" ;;
-	esac >"$output" 2>&1 || { tail -n 1 "$output"; return 1; }
+	esac >"$output" 2>&1 && return
+	# An init script may print a secret of its service, which an undo does not know.
+	if [ "$manager" = systemd ]; then tail -n 1 "$output"; else say "its $1 has failed; the output may hold secrets, and is not shown"; fi
+	return 1
 }
 
 # take_unit sends the output of services to a file, since a daemon might keep a pipe open. It fails unless it is

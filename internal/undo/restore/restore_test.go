@@ -353,3 +353,12 @@ restored unit old.service
 		}
 	})
 }
+
+func TestHostDoesNotQuoteAnInitSystemsScript(t *testing.T) {
+	h := newHost(t, "dash", map[string]string{"rc-update": "echo password=hunter2x; exit 1"})
+	h.line("unit", "c", "openrc", "hrun-toy", "enabled", "-", "-", "disabled", "-", "-")
+	r := h.undoWith(":")
+	if r.Status == 0 || !strings.Contains(r.Stdout, "hrun-toy: its enable has failed") || strings.Contains(r.Stdout+r.Stderr, "hunter2x") {
+		t.Errorf("got %+v", r)
+	}
+}

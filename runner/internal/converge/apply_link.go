@@ -86,7 +86,7 @@ func (b *chainBuilder) mayFollow(p *plan) bool {
 func (b *chainBuilder) newLink(p *plan, seen string, index int) session.Link {
 	it := p.item
 	l := session.Link{
-		ID: it.id, Seen: seen, Change: p.change, User: it.step.User, Login: it.step.Login,
+		ID: it.id, Seen: seen, Change: p.changeToSend(), User: it.step.User, Login: it.step.Login,
 		Speculative: it.speculative, FollowUp: it.host.handlers.removalAfter(*p),
 	}
 	if it.early && b.hasCommand {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/hostvisit"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
 	"github.com/hrun-dev/hrun/internal/config/varsplugins"
@@ -57,6 +58,7 @@ func (f *blameFlags) run(ctx context.Context, in *invocation.Invocation, args []
 	}
 	f.inventory.OnlyPlaybooks = true // localhost needs no inventory
 	f.inventory.RecipeDirs = []string{"."}
+	ctx = hostvisit.MaskingStore(ctx)
 	inv, o, err := flags.Options(ctx, in, &f.inventory, &f.connection)
 	if err != nil {
 		return err

@@ -12,6 +12,7 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/hostvisit"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/recording"
@@ -77,6 +78,7 @@ func (f *handlersFlags) run(ctx context.Context, in *invocation.Invocation, args
 	}
 	f.inventory.OnlyPlaybooks, f.inventory.RecipeDirs = true, []string{"."} // localhost needs no inventory
 	f.inventory.Need = varsplugins.ForLogins
+	ctx = hostvisit.MaskingStore(ctx)
 	inv, o, err := flags.Options(ctx, in, &f.inventory, &f.connection)
 	if err != nil {
 		return err

@@ -20,8 +20,9 @@ import (
 // pending is a pending handler of a host, in all its accounts.
 type pending struct {
 	host, name string
+	shown      string // the name without secrets
 	origin     report.Leftover
-	paths      []string
+	paths      []string // without secrets
 }
 
 // findings collects the pending handlers of hosts. It is safe for concurrent use.
@@ -39,9 +40,10 @@ func (f *findings) add(d program.Driver, r program.Record) error {
 	key := [2]string{d.Host(), program.Marker{Name: r.Name}.Label()}
 	p := f.byName[key]
 	p.host, p.name = key[0], key[1]
+	p.shown = d.Mask(p.name)
 	p.origin = cmp.Or(p.origin, report.Leftover{Since: r.Origin.Time, Task: d.Mask(r.Origin.Task), Source: d.Mask(r.Origin.Source)})
-	if !slices.Contains(p.paths, r.Path) { // the login user may be root
-		p.paths = append(p.paths, r.Path)
+	if path := d.Mask(r.Path); !slices.Contains(p.paths, path) { // the login user may be root
+		p.paths = append(p.paths, path)
 	}
 	f.byName[key] = p
 	return nil
@@ -64,7 +66,7 @@ func table(all []pending) string {
 		if i == 0 || p.host != all[i-1].host {
 			b.WriteString(reporttext.Line(p.host) + "\n")
 		}
-		b.WriteString("  " + reporttext.Line(p.name) + "\n")
+		b.WriteString("  " + reporttext.Line(p.shown) + "\n")
 		if notified := reporttext.Notified(p.origin); notified != "" {
 			b.WriteString("    " + notified + "\n")
 		}
@@ -93,7 +95,7 @@ func (f *handlersFlags) print(in *invocation.Invocation, all []pending, hosts []
 		encoder.SetEscapeHTML(false)
 		for _, p := range all {
 			o := p.origin
-			err = cmp.Or(err, encoder.Encode(pendingObject{report.JSONVersion, time.Now(), "pending", p.host, p.name, o.Since, o.Task, o.Source, p.paths}))
+			err = cmp.Or(err, encoder.Encode(pendingObject{report.JSONVersion, time.Now(), "pending", p.host, p.shown, o.Since, o.Task, o.Source, p.paths}))
 		}
 	case len(all) > 0 || !complete:
 		_, err = io.WriteString(in.Stdout, table(all))

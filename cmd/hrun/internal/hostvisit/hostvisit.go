@@ -13,6 +13,12 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
+// MaskingStore returns a context whose jobs mask all stored secrets. These commands build no recipe of the
+// user, so they would not read any.
+func MaskingStore(ctx context.Context) context.Context {
+	return program.WithBuild(ctx, func(b *program.Build) { b.MasksStore = true })
+}
+
 // Stage adds a stage that calls on for each host, concurrently.
 func Stage(p *recipes.Play, name string, hosts []inventory.Host, on func(program.Driver, inventory.Host) error) {
 	p.Stage(name, hosts, recipes.RoleFunc(func(h *recipes.Host) error {
