@@ -68,10 +68,10 @@ func Avoid(m Marker, r Record) (Marker, bool) {
 	return m, true
 }
 
-// Inherited returns the files of the records that the marker has got from [Inherit].
+// Inherited returns the files of the records that the marker has got from [Inherit] or [Adopt].
 func Inherited(m Marker) []string {
 	c, _ := m.Action.(condition)
-	return strings.Fields(c.inherited)
+	return strings.Fields(c.inherited + m.adopted)
 }
 
 // NumberedNames returns the names that earlier releases gave a condition and its namesakes.

@@ -160,7 +160,7 @@ func isHandler(m hostrecord.Marker) bool {
 }
 
 // addTo gives the host its tasks. Each change marks the restarts as pending before it starts, so they
-// survive an undo that is killed.
+// survive an undo that is killed. Later runs recognize those markers by the name of this file; see handlerid.OfUndo.
 func (w work) addTo(h *recipes.Host) {
 	for _, m := range w.Pending {
 		h.Task(restore.Pending{Marker: m})

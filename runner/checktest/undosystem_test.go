@@ -10,9 +10,12 @@ import (
 	"github.com/hrun-dev/hrun/internal/dev/soak"
 	"github.com/hrun-dev/hrun/internal/undo"
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
 	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/packages"
+	"github.com/hrun-dev/hrun/tasks/systemd"
 	"github.com/hrun-dev/hrun/tasks/user"
 )
 
@@ -24,6 +27,7 @@ func TestLabUndo(t *testing.T) {
 		at.each("rm -rf /var/lib/hrun/record-1")
 	}
 	t.Run("restarts", func(t *testing.T) { testRestarts(t, at) })
+	t.Run("unfinished", func(t *testing.T) { testUnfinishedUndo(t, at) })
 	t.Run("accounts", func(t *testing.T) { testAccounts(t, at) })
 	first, last := seedsUpTo(t, soak.Cases(2, 40))
 	for seed := first; seed <= last; seed++ {
@@ -94,6 +98,41 @@ func testRestarts(t *testing.T, at site) {
 	}
 	if got := at.each("cat /run/toyjob.read 2>/dev/null; true"); got != "a: good\n" {
 		t.Errorf("the unit has read %q\n%s", got, strings.Join(u.log, "\n"))
+	}
+}
+
+// readerConfig is a recipe that gives the reader a configuration, in a rolling update.
+type readerConfig string
+
+func (c readerConfig) Build(p *recipes.Play) error {
+	return p.On("a", recipes.RoleFunc(func(h *recipes.Host) error {
+		h.Rolling = &recipes.Rolling{Name: "toyjob"}
+		h.DoThen(file.Content{Path: "/etc/toyjob.conf", Body: string(c)}, h.Handler("read again", systemd.Restart("toyjob")))
+		return nil
+	}))
+}
+
+// testUnfinishedUndo applies a recipe after an undo whose restart has failed. Nothing notifies its handler, which
+// has another name than the undo's.
+func testUnfinishedUndo(t *testing.T, at site) {
+	at.reset()
+	at.begin([]string{
+		"echo good >/etc/toyjob.conf; printf %s '" + reader + "' >/etc/systemd/system/toyjob.service",
+		"systemctl daemon-reload; systemctl start toyjob",
+	})
+	u := undoTrial{t: t, at: at, hosts: at.inventory.Hosts()}
+	_, err := u.run("apply", readerConfig("new\n"), (*runner.Job).Apply)
+	must(t, err)
+	at.each("rm /run/toyjob.read; mkdir -p /run/toyjob.read/toyjob.conf")
+	err = u.undo("failed", "apply")
+	if err == nil || !strings.Contains(err.Error(), "journalctl -e -u toyjob.service") {
+		t.Errorf("the undo has ended with %v", err)
+	}
+	at.each("rm -r /run/toyjob.read")
+	_, err = u.run("next", readerConfig("good\n"), (*runner.Job).Apply)
+	must(t, err)
+	if got := at.each("cat /run/toyjob.read 2>/dev/null; ls /var/lib/hrun/owed 2>/dev/null | grep ^to-; true"); got != "a: good\n" {
+		t.Errorf("the unit's file and the markers: %q\n%s", got, strings.Join(u.log, "\n"))
 	}
 }
 

@@ -73,6 +73,7 @@ func (f *Fleet) WarnOfLeftovers() {
 	hosts := map[string][]string{} // by path
 	become := map[string]bool{}    // by path
 	causes := map[string]string{}  // by path, if it has a namesake
+	ofUndo := map[string]bool{}    // by path
 	for _, h := range f.Hosts() {
 		if h.recovered() { // it was probed in the middle of this run
 			continue
@@ -89,9 +90,10 @@ func (f *Fleet) WarnOfLeftovers() {
 			path := h.handlers.leftover.path + "/" + name
 			hosts[path] = append(hosts[path], h.Name)
 			become[path] = become[path] || h.inventory.Connection.Become.Enabled
+			_, ofUndo[path] = handlerid.OfUndo(h.handlers.unclaimed[name])
 			m, ok := program.MarkerOf(name)
 			switch {
-			case ok && h.hasNamesakeOf(m):
+			case ok && !ofUndo[path] && h.hasNamesakeOf(m):
 				causes[path] = h.handlers.unclaimed[name].Origin.Task
 			case ok && f.cfg.Check:
 				reportLeftover(h, m)
@@ -105,6 +107,10 @@ func (f *Fleet) WarnOfLeftovers() {
 		}
 		subject := strings.Join(hosts[path], ", ") + ": " + report.Event{Task: m.String()}.Title()
 		drop := f.cfg.Events.Audience.Setting("run: "+dropCommand(hosts[path], m, become[path]), "remove "+path)
+		if ofUndo[path] {
+			f.cfg.Events.Warn(warning.LeftoverHandler.Labelf("%s is pending from an undo that has not finished: repeat that undo, or do this work by hand and %s", subject, drop))
+			continue
+		}
 		if cause, hasNamesake := causes[path]; hasNamesake {
 			if cause != "" {
 				cause = fmt.Sprintf(", for a change of %q", cause)

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/handlerid"
 	"github.com/hrun-dev/hrun/internal/reporttext"
@@ -37,6 +38,10 @@ type pendingHandlers struct {
 	failedBy  map[string]string           // markers that a failed script has left, with its title
 	cleared   map[string]bool             // markers whose handler a recipe has run
 	removed   map[string]bool             // markers that [pendingHandlers.removalAfter] has removed
+
+	// For the markers of undos:
+	adopters map[string]string   // the name of the one handler that completes each
+	repeated []hostrecord.Repeat // see [plan.trackRepeats]
 
 	// For namesakes, by name:
 	declared  declarations                // in the stages that have begun

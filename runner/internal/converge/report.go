@@ -97,6 +97,7 @@ func (p plan) report(r report.Result) {
 	it.notePremise()
 	it.trackMarkers(r)
 	p.trackFailedNotifier(r)
+	p.trackRepeats(r)
 	h.fleet.readings.add(p)
 	if r == report.Changed {
 		h.fleet.restored.noteChanged(it)
