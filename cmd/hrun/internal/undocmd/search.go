@@ -188,7 +188,7 @@ func (s *search) choose(name string) (hostrecord.Run, error) {
 					runs[run.ID] = run.Run
 				}
 			}
-			if n := len(a.runs); n > 0 && a.runs[n-1].Time.Compare(latest.Time) >= 0 {
+			if n := len(a.runs); n > 0 && isLater(a.runs[n-1].Run, latest) {
 				latest = a.runs[n-1].Run
 			}
 		}
@@ -209,6 +209,14 @@ func (s *search) choose(name string) (hostrecord.Run, error) {
 		return latest, fmt.Errorf("the IDs of %d runs start with %q: %s", len(ids), name, joined(ids))
 	}
 	return latest, fmt.Errorf("no host has a record of run %s: %s", name, whyNone())
+}
+
+// isLater lets an undo win a tie, since records have whole seconds, and "last" has to refuse after one.
+func isLater(run, other hostrecord.Run) bool {
+	if run.Time.Equal(other.Time) {
+		return other.Undoes == ""
+	}
+	return run.Time.After(other.Time)
 }
 
 func whyNone() string {
