@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
-	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -90,14 +89,11 @@ func (s Statement) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// divisible matches SQL that may commit more than once, apart from its last semicolon.
-var divisible = lazyregexp.New(`(?i);|\\|\b(call|concurrently)\b`)
-
 // run keeps the marker only if a part of the work could be taken for all of it. After a lost
 // connection, the server may still be working, so only an error in the SQL (status 3) can rule that out.
 func (s Statement) run() sh.Script {
-	apply := s.apply() + `if [ "$status" = 0 ]; then rm -f "$marker"; exit; fi` + "\n"
-	if !divisible().MatchString(strings.TrimRight(s.SQL, "; \t\r\n")) {
+	apply := s.apply() + `if [ "$status" = 0 ]; then [ ! -e "$marker" ] || rm -f "$marker"; exit; fi` + "\n"
+	if isAtomic(s.SQL) {
 		return s.locateMarker() + apply + `exit "$status"`
 	}
 	return s.locateMarker() + `if { [ -n "$hrun_state" ] && mkdir -p "${marker%/*}" && true >"$marker"; } 2>/dev/null; then

@@ -100,6 +100,14 @@ func TestStatement(t *testing.T) {
 		}
 	})
 
+	t.Run("succeeds without access to the state directory", func(t *testing.T) {
+		h, s := start(t, create)
+		c, _ := h.Plan(s)
+		if r := h.Run("rm() { return 1; }\n" + c.Script()); r.Status != 0 {
+			t.Errorf("got %+v", r)
+		}
+	})
+
 	t.Run("shows no part of a secret", func(t *testing.T) {
 		for _, before := range []string{"", "BEGIN;"} {
 			h, s := start(t, before+"CREATE ROLE r PASWORD '"+strings.Repeat("secret", 20)+"'")
