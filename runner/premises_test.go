@@ -138,7 +138,8 @@ func TestEarlierRunCostsNoSecondReading(t *testing.T) {
 	l := newLab(t, "a")
 	l.write("a", "members", "root")
 	state := filepath.Join(l.dir, "state-a")
-	err := errors.Join(os.MkdirAll(state, 0o700), os.WriteFile(filepath.Join(state, "lock"), []byte("ann\tR\tR\t99999999\t99999999\n"), 0o600))
+	line := fmt.Appendf(nil, "ann\tR\tR\t%[1]d\t%[1]d\n", os.Getpid()) // after a reboot, any process may have that ID
+	err := errors.Join(os.MkdirAll(state, 0o700), os.WriteFile(filepath.Join(state, "lock"), line, 0o600))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -421,5 +422,28 @@ func TestLockThatIsOnlyKeptIsGivenBackBeforeAWait(t *testing.T) {
 	})
 	if err != nil {
 		t.Error(err)
+	}
+}
+
+// The two have different locks on one machine.
+func TestControlNodeAndItsHostAreOneRun(t *testing.T) {
+	t.Parallel()
+	for name, readsOnControlNode := range map[string]bool{"reads on the control node": true, "reads on the host": false} {
+		t.Run(name, func(t *testing.T) {
+			l := members(t)
+			for range 2 {
+				l.succeeds(false, func(p *recipes.Play) error {
+					control := recipes.ControlNode(p.Inventory)
+					control.Connection.State = l.host[0].Connection.State
+					_, known := readOn(p, map[bool]inventory.Host{true: control, false: l.host[0]}[readsOnControlNode], varying)
+					if known {
+						for _, h := range []inventory.Host{control, l.host[0]} {
+							p.Stage("work on "+h.Name, []inventory.Host{h}, l.writeMembers("root"))
+						}
+					}
+					return nil
+				})
+			}
+		})
 	}
 }

@@ -23,18 +23,34 @@ func AccountOf(host inventory.Host) Account {
 
 // LockView is what was known of a lock at some time. With the zero value, every other run counts as a later one.
 type LockView struct {
-	at   time.Time
-	seen wire.Visitor // by a shell without the lock
+	at time.Time
+	sighting
+}
+
+// sighting is what a shell has seen at its start.
+type sighting struct {
+	scope    string         // the shell's
+	visitors []wire.Visitor // nil unless it has gone without the lock
+}
+
+// in returns the visitor of one lock.
+func (s sighting) in(scope string) wire.Visitor {
+	for _, v := range s.visitors {
+		if v.Scope == scope {
+			return v
+		}
+	}
+	return wire.Visitor{}
 }
 
 // InUse reports whether another run had the lock, or might take it again.
-func (v LockView) InUse() bool { return v.seen.Active }
+func (v LockView) InUse() bool { return v.in(v.scope).Active }
 
 // lockHistory is what a session knows of the lock of one account.
 type lockHistory struct {
-	seen    wire.Visitor // by its last shell, unless that has tried the lock
-	taken   time.Time    // most recently
-	machine *machine     // nil until a shell has tried the lock
+	latest  sighting
+	taken   time.Time // most recently
+	machine *machine  // nil until a shell has tried the lock
 }
 
 // visit is another run's line in a lock, which this run has replaced. Of several names for a machine, only the
@@ -48,7 +64,7 @@ type visit struct {
 func (s *Session) ViewLock(in Account) LockView {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return LockView{at: time.Now(), seen: s.locks[in].seen}
+	return LockView{at: time.Now(), sighting: s.locks[in].latest}
 }
 
 // VisitedSince reports whether taking an account's lock has shown that another run may have had it after a view.
@@ -60,22 +76,26 @@ func (s *Session) VisitedSince(in Account, view LockView, inherited bool) bool {
 	if history.machine == nil {
 		return false
 	}
-	later := history.machine.visitsSince(view.at, s.lock.want.Scope)
+	scope := view.scope
+	if scope != s.lock.want.Scope { // only the machine's lock is common to both
+		scope = ""
+	}
+	seen := view.in(scope)
+	later := history.machine.visitsSince(view.at, scope)
 	later = slices.DeleteFunc(later, func(v visit) bool { return inherited && s.succeeds(v.Shell) })
-	if len(later) > 0 && later[0].Shell == view.seen.Shell {
+	if len(later) > 0 && later[0].Shell == seen.Shell {
 		later = later[1:]
 	}
-	return len(later) > 0 || view.InUse() && history.taken.After(view.at)
+	return len(later) > 0 || seen.Active && history.taken.After(view.at)
 }
 
 // noteVisitors follows a batch that may have opened a shell, or taken the lock again.
 func (s *Session) noteVisitors(refused bool) {
 	in := AccountOf(s.host)
 	history := s.locks[in]
-	history.seen = wire.Visitor{}
+	history.latest = sighting{scope: s.shell.lock.Scope}
 	found := s.shell.wire.Visitors()
-	switch {
-	case s.shell.lock.Take:
+	if s.shell.lock.Take {
 		if id := s.shell.wire.Lock(); id != "" || history.machine == nil {
 			history.machine = s.manager.machine(id)
 		}
@@ -83,8 +103,8 @@ func (s *Session) noteVisitors(refused bool) {
 		if !refused {
 			history.taken = time.Now()
 		}
-	case len(found) > 0:
-		history.seen = found[0]
+	} else {
+		history.latest.visitors = found
 	}
 	if s.locks == nil {
 		s.locks = map[Account]lockHistory{}

@@ -3,13 +3,13 @@ package wire
 import "github.com/hrun-dev/hrun/tasks/sh"
 
 // Yield has an idle shell give up its lock, without a round trip. The next batch takes it again,
-// unless that is [Batch.Unlocked].
+// unless that is [Batch.Unlocked]. The file stays open without a lock, which tells [look] that the shell may return.
 func (s *Session) Yield() {
 	if s.Trips == 0 || s.options.Owner == "" || s.yielded {
 		return
 	}
 	s.yielded = true
-	_ = s.send("exec 3<&- 4>&- 5>&- 9>&-; _ends() { :; }\n") // the next batch fails, too
+	_ = s.send(`exec 3<&- 4>&- 5>&- 9>&-; [ ! -r "${_lock-}" ] || exec 4<"$_lock"; _ends() { :; }` + "\n") // the next batch fails, too
 }
 
 // Yielded reports whether the shell has given up its lock.

@@ -17,7 +17,7 @@ type Visitor struct {
 }
 
 // Visitors returns those that the shell has found since the last call: the ones whose lines it has replaced in
-// taking its locks, or with [Options.Look] the one that it has seen at its start.
+// taking its locks, or with [Options.Look] the ones that it has seen at its start.
 func (s *Session) Visitors() []Visitor {
 	found := s.visitors
 	s.visitors = nil
@@ -45,17 +45,25 @@ const findVisitor = `_visited() {
 }
 `
 
-// look prints the visitor without taking the lock, and then whether it is active. A shell that has yielded the
-// lock may take it again, so any running process counts. That of a run which has just ended gets time to exit.
-const look = findVisitor + `_running() { [ -n "$_active" ] || ! kill -0 "$_i" || _active=active; }
+// look prints the visitors without taking a lock: that of the machine, and that of the scope. Each has a second line
+// that says whether it is active. A shell that has yielded the lock may take it again, and so counts; see
+// [Session.Yield]. That of a run which has just ended gets time to exit.
+const look = findVisitor + `_tab='	' _lock=$hrun_state/lock
+_running() {
+  [ -z "$_active" ] || return 0
+  if [ /proc/"$_i"/fd/9 -ef "$_lock" ] || [ /proc/"$_i"/fd/4 -ef "$_lock" ]; then _active=active; fi
+  if [ -n "${hrun_tools-}" ] && kill -0 "$_i"; then _active=active; fi
+}
+_look() {
+  for _s in $2; do
+    _visitor= _active=
+    [ ! -r "$1" ] || _visited "$1" _running
+    [ -n "$_active" ] && [ $_s = again ] && sleep 0.1 || break
+  done 2>/dev/null
+  printf 'shell %s\n%s\n' "$_visitor" "${_active:-ended}"
+}
 _m "start look"
-_tab='	' _in=$hrun_state/lock${_scope:+-$_scope}
-for _s in 1 2 3; do
-  _visitor= _active=
-  [ ! -r "$_in" ] || _visited "$_in" _running
-  [ -n "$_active" ] && [ $_s != 3 ] && sleep 0.1 || break
-done 2>/dev/null
-printf '%s\n' "$_visitor" "$_active"
+if [ -z "$_scope" ]; then _look "$_lock" "again again last"; else _look "$_lock" last; _look "$_lock-$_scope" "again again last"; fi
 _m "end look 0"
 `
 
@@ -71,7 +79,11 @@ func (a *answers) look(o Options) error {
 	}
 	a.wait = wait{doing: "reading its lock"}
 	_, out, _, err := a.status("look")
-	shell, active, _ := strings.Cut(strings.TrimSpace(string(out.body)), "\n")
-	a.session.addVisitor(Visitor{Scope: o.Scope, Shell: shell, Active: active != ""})
+	lines := strings.Split(strings.TrimSpace(string(out.body)), "\n")
+	for i, scope := range []string{"", o.Scope} {
+		if 2*i+1 < len(lines) {
+			a.session.addVisitor(Visitor{Scope: scope, Shell: strings.TrimPrefix(lines[2*i], "shell"), Active: lines[2*i+1] == "active"})
+		}
+	}
 	return err
 }

@@ -28,8 +28,8 @@ func TestVisitorIsTheLastShellOfAnotherRun(t *testing.T) {
 		shell := fmt.Sprint("first run ", first.Process())
 		expect("beside the own run", wire.Options{Run: "first run"})
 		expect("in a nested run", wire.Options{Run: "inner", Within: []string{"first run"}})
-		expect("in another scope", wire.Options{Run: "reader", Scope: "y"})
-		expect("in its scope", wire.Options{Run: "reader", Scope: "x"}, wire.Visitor{Scope: "x", Shell: shell, Active: true})
+		expect("in another scope", wire.Options{Run: "reader", Scope: "y"}, wire.Visitor{Shell: shell, Active: true})
+		expect("in its scope", wire.Options{Run: "reader", Scope: "x"}, wire.Visitor{Shell: shell, Active: true}, wire.Visitor{Scope: "x", Shell: shell, Active: true})
 		expect("while it is held", wire.Options{Run: "reader"}, wire.Visitor{Shell: shell, Active: true})
 
 		first.Yield()
