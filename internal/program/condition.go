@@ -68,10 +68,10 @@ func Avoid(m Marker, r Record) (Marker, bool) {
 	return m, true
 }
 
-// Inherited returns the files of the records that the marker has got from [Inherit] or [Adopt].
+// Inherited returns the files of the records that the marker has got from [Inherit].
 func Inherited(m Marker) []string {
 	c, _ := m.Action.(condition)
-	return strings.Fields(c.inherited + m.adopted)
+	return strings.Fields(c.inherited)
 }
 
 // NumberedNames returns the names that earlier releases gave a condition and its namesakes.

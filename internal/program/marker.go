@@ -29,14 +29,6 @@ type Marker struct {
 
 	notes  string // each ends with a newline
 	record bool   // it is that of a [Record]
-
-	adopted string `definition:"-" digest:"-"` // see [Adopt]; each file follows a space
-}
-
-// Adopt returns a handler's marker that also probes and removes another file, whose work is the same.
-func Adopt(m Marker, file string) Marker {
-	m.adopted += " " + file
-	return m
 }
 
 // Record is the marker of a flow's handler.
@@ -146,35 +138,13 @@ func (m Marker) Label() string {
 
 // Probe prints [Pending], [NotPending] or [Satisfied].
 func (m Marker) Probe() sh.Script {
-	if m.adopted != "" {
-		return m.probeEach()
+	paid := errexit.Isolated(m.Action.Paid(), "owed_boot", "owed_at")
+	if paid == "" {
+		paid = "false"
 	}
 	find := "debt=" + pathOf(m.File())
 	for _, file := range Inherited(m) {
 		find += `; [ -e "$debt" ] || debt=` + pathOf(file)
-	}
-	return m.probeFile(find)
-}
-
-// probeEach asks about every file, since each has its own time.
-func (m Marker) probeEach() sh.Script {
-	files := pathOf(m.File())
-	for _, file := range Inherited(m) {
-		files += " " + pathOf(file)
-	}
-	return `hrun_all=none
-for hrun_file in ` + files + `; do
-hrun_one=$( ` + sh.Subshell(m.probeFile("debt=$hrun_file")) + `) || exit
-[ "$hrun_one" = none ] || [ $hrun_all = owed ] || hrun_all=$hrun_one
-done
-echo "$hrun_all"`
-}
-
-// probeFile takes a script that sets $debt to the path of the file.
-func (m Marker) probeFile(find sh.Script) sh.Script {
-	paid := errexit.Isolated(m.Action.Paid(), "owed_boot", "owed_at")
-	if paid == "" {
-		paid = "false"
 	}
 	return find + `
 if [ ! -e "$debt" ]; then

@@ -105,23 +105,3 @@ func TestSetEEndsPaidInACondition(t *testing.T) {
 		t.Errorf("printed %q: %v", got, err)
 	}
 }
-
-func TestAdoptedMarkerIsPendingIfAnyOfItsFilesIs(t *testing.T) {
-	const start = `hrun_state=$ROOT; mkdir -p "$ROOT"/owed && cd "$ROOT"/owed && rm -f to-* || exit` + "\n"
-	m := program.Adopt(program.Marker{Name: "own", Action: paidBy(`[ "$owed_at" = 1 ]`)}, "to-other")
-	for _, kind := range taskstest.Kinds() {
-		h := taskstest.NewHost(t, kind, nil)
-		for files, want := range map[sh.Script]string{
-			":":                                    program.NotPending,
-			"echo b 1 >to-other":                   program.Satisfied,
-			"echo b 2 >to-other":                   program.Pending,
-			"echo b 1 >to-own; echo b 2 >to-other": program.Pending,
-			"echo b 2 >to-own; echo b 1 >to-other": program.Pending,
-		} {
-			r := h.Run(start + files + "\n" + m.Probe())
-			if r.Stdout != want || r.Status != 0 {
-				t.Errorf("%s, after %s: got %+v, want %q", kind, files, r, want)
-			}
-		}
-	}
-}

@@ -96,7 +96,7 @@ func testRestarts(t *testing.T, at site) {
 	if err := u.undo("second", "apply"); err != nil {
 		t.Error(err)
 	}
-	if got := at.each("cat /run/toyjob.read 2>/dev/null; true"); got != "a: good\n" {
+	if got := at.each("cat /run/toyjob.read 2>/dev/null; true"); got != "a: newer\n" {
 		t.Errorf("the unit has read %q\n%s", got, strings.Join(u.log, "\n"))
 	}
 }
@@ -112,8 +112,7 @@ func (c readerConfig) Build(p *recipes.Play) error {
 	}))
 }
 
-// testUnfinishedUndo applies a recipe after an undo whose restart has failed. Nothing notifies its handler, which
-// has another name than the undo's.
+// testUnfinishedUndo applies a recipe after an undo whose restart has failed. Its handler has another name than the undo's.
 func testUnfinishedUndo(t *testing.T, at site) {
 	at.reset()
 	at.begin([]string{
@@ -129,7 +128,7 @@ func testUnfinishedUndo(t *testing.T, at site) {
 		t.Errorf("the undo has ended with %v", err)
 	}
 	at.each("rm -r /run/toyjob.read")
-	_, err = u.run("next", readerConfig("good\n"), (*runner.Job).Apply)
+	_, err = u.run("next", readerConfig("newer\n"), (*runner.Job).Apply)
 	must(t, err)
 	if got := at.each("cat /run/toyjob.read 2>/dev/null; ls /var/lib/hrun/owed 2>/dev/null | grep ^to-; true"); got != "a: good\n" {
 		t.Errorf("the unit's file and the markers: %q\n%s", got, strings.Join(u.log, "\n"))

@@ -41,8 +41,7 @@ func (h *Host) Markers() (all []program.Marker) {
 }
 
 // matchMarkers fits conditions to the markers that earlier runs have left: each inherits those of its task
-// under other names, and avoids that of another step. Handlers adopt those of undos. It reports whether any has to
-// be probed again.
+// under other names, and avoids that of another step. It reports whether any has to be probed again.
 func (h *Host) matchMarkers(items ...*item) (changed bool) {
 	if len(h.handlers.unclaimed) == 0 {
 		return false
@@ -51,13 +50,12 @@ func (h *Host) matchMarkers(items ...*item) (changed bool) {
 		for i, m := range it.notify {
 			it.notify[i], _ = h.handlers.avoidOthers(m)
 		}
-		if it.marker() == nil || len(program.Inherited(*it.marker())) > 0 {
+		if !it.silent() || len(program.Inherited(*it.marker())) > 0 {
 			continue
 		}
 		m, avoids := h.handlers.avoidOthers(*it.marker())
 		m, inherits := h.handlers.inherit(m)
-		m, adopts := h.handlers.adopt(m)
-		if !avoids && !inherits && !adopts {
+		if !avoids && !inherits {
 			continue
 		}
 		it.step = new(*it.step)

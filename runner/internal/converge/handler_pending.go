@@ -39,8 +39,6 @@ type pendingHandlers struct {
 	cleared   map[string]bool             // markers whose handler a recipe has run
 	removed   map[string]bool             // markers that [pendingHandlers.removalAfter] has removed
 
-	// For the markers of undos:
-	adopters map[string]string   // the name of the one handler that completes each
 	repeated []hostrecord.Repeat // see [plan.trackRepeats]
 
 	// For namesakes, by name:

@@ -1,9 +1,7 @@
 package converge
 
 import (
-	"cmp"
 	"context"
-	"maps"
 	"slices"
 	"strings"
 
@@ -12,34 +10,16 @@ import (
 	"github.com/hrun-dev/hrun/internal/program/handlerid"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/session"
-	"github.com/hrun-dev/hrun/runner/internal/session/recordscript"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
 // An undo that has failed leaves markers such as "restart app.service", which a recipe knows by another name or
-// not at all; see [handlerid.OfUndo]. A recipe's handler with the same work adopts such a marker. Otherwise it
-// is removed at the end of a run, if that work has been done since.
+// not at all; see [handlerid.OfUndo]. A run removes such a marker when it is done with the host, if that work has
+// been done since.
 //
-// Invariant: a run restarts or reloads nothing for an undo, except through a handler of its own.
-
-// adopt gives a handler the markers in which an undo has left the same work, and reports whether there are any.
-func (p *pendingHandlers) adopt(m program.Marker) (_ program.Marker, found bool) {
-	for _, file := range slices.Sorted(maps.Keys(p.unclaimed)) {
-		left, isOfUndo := handlerid.OfUndo(p.unclaimed[file])
-		isSame := func(own hostrecord.Repeat) bool { return own.Verb == left.Verb && sameUnit(own, left) }
-		if !isOfUndo || !slices.ContainsFunc(recordscript.RepeatsOf(m.Action), isSame) {
-			continue
-		}
-		set(&p.adopters, file, cmp.Or(p.adopters[file], m.Name))
-		if p.adopters[file] == m.Name && file != m.File() {
-			m = program.Adopt(m, file)
-			found = true
-		}
-	}
-	return m, found
-}
+// Invariant: a run restarts or reloads nothing for an undo.
 
 func sameUnit(a, b hostrecord.Repeat) bool {
 	return strings.TrimSuffix(a.Name, ".service") == strings.TrimSuffix(b.Name, ".service")
@@ -49,7 +29,7 @@ func sameUnit(a, b hostrecord.Repeat) bool {
 func (p plan) trackRepeats(r report.Result) {
 	it := p.item
 	handlers := &it.host.handlers
-	isDone := r == report.Changed || r == report.Planned
+	isDone := r == report.Changed || r == report.Planned && it.host.fleet.cfg.Check
 	if !isDone || len(handlers.unclaimed) == 0 || it.task == nil || it.delegation != nil || p.from == program.Satisfied {
 		return
 	}
@@ -73,9 +53,9 @@ func (p *pendingHandlers) hasRepeated(left hostrecord.Repeat) bool {
 }
 
 // SettleUndos removes the markers of undos whose work has been done since. A check only stops counting them.
-// Call it after all stages, and before [Fleet.WarnOfLeftovers].
-func (f *Fleet) SettleUndos(ctx context.Context) {
-	hosts := slices.DeleteFunc(f.Hosts(), func(h *Host) bool { return len(h.handlers.unclaimed) == 0 || h.Failed() || h.recovered() })
+// Call it for hosts that have no more work, before they give up their locks and before [Fleet.WarnOfLeftovers].
+func (f *Fleet) SettleUndos(ctx context.Context, hosts []*Host) {
+	hosts = slices.DeleteFunc(slices.Clone(hosts), func(h *Host) bool { return len(h.handlers.unclaimed) == 0 || h.Failed() || h.recovered() })
 	f.parallel(Forks, len(hosts), func(i int) {
 		h := hosts[i]
 		for _, r := range byName(h.handlers.unclaimed) {
@@ -88,7 +68,7 @@ func (f *Fleet) SettleUndos(ctx context.Context) {
 func (h *Host) settleUndo(ctx context.Context, r program.Record) {
 	work, isOfUndo := handlerid.OfUndo(r)
 	file := r.Marker().File()
-	isOwn := func(m program.Marker) bool { return m.File() == file || slices.Contains(program.Inherited(m), file) }
+	isOwn := func(m program.Marker) bool { return m.File() == file }
 	if !isOfUndo || slices.ContainsFunc(h.Markers(), isOwn) {
 		return
 	}

@@ -114,7 +114,7 @@ func (r *run) finish(ctx context.Context, stages []*recipes.Stage, err error) (r
 		err = nil
 	}
 	if err == nil && ctx.Err() == nil {
-		r.fleet.SettleUndos(ctx)
+		r.fleet.SettleUndos(ctx, r.fleet.Hosts())
 		r.fleet.WarnOfLeftovers()
 	}
 	r.fleet.RecordSequels(ctx)

@@ -62,8 +62,10 @@ func (d lockNeeds) add(part *converge.Part, standby bool) {
 func (s *Scheduler) lock(ctx context.Context, stages []*stage) (waited bool) {
 	d := lockNeedsOf(stages)
 	s.keepLocks(d.required)
+	needed := func(h *converge.Host) bool { return d.required[h] || s.kept[h] }
+	s.beforeUnlock(ctx, needed)
 	s.Fleet.Barrier()
-	s.Fleet.Locally(converge.Forks, s.Fleet.Hosts(), func(h *converge.Host) { h.Lock.Require(d.required[h] || s.kept[h]) })
+	s.Fleet.Locally(converge.Forks, s.Fleet.Hosts(), func(h *converge.Host) { h.Lock.Require(needed(h)) })
 	if s.Fleet.Check() {
 		return false
 	}
@@ -153,11 +155,17 @@ func (s *Scheduler) requiredBy(stages []*stage, later []*recipes.Stage) map[*con
 }
 
 // unlock releases the locks that are not required.
-func (s *Scheduler) unlock(required map[*converge.Host]bool) {
+func (s *Scheduler) unlock(ctx context.Context, required map[*converge.Host]bool) {
 	needed := func(h *converge.Host) bool { return required[h] || s.kept[h] }
+	s.beforeUnlock(ctx, needed)
 	// A standby that takes over may also need more locks, for its delegates.
 	changed := filter(s.Fleet.Hosts(), func(h *converge.Host) bool { return h.Lock.Required() != needed(h) })
 	s.Fleet.Locally(converge.Forks, changed, func(h *converge.Host) { h.Lock.Require(needed(h)) })
+}
+
+// beforeUnlock does the housekeeping of the hosts whose locks are no longer needed.
+func (s *Scheduler) beforeUnlock(ctx context.Context, needed func(*converge.Host) bool) {
+	s.Fleet.SettleUndos(ctx, filter(s.locked(), func(h *converge.Host) bool { return !needed(h) }))
 }
 
 // rejectAliases fails a host that is the same machine as another one and has a

@@ -85,7 +85,7 @@ func (s *Scheduler) Run(ctx context.Context, now, later []*recipes.Stage) {
 		required := s.requiredBy(stages[i+1:], later)
 		st.disarm(ctx, filter(s.Fleet.Hosts(), func(h *converge.Host) bool { return !required[h] || h.Failed() }))
 		if len(stages[i+1:])+len(later) > 0 { // otherwise the run is about to disconnect
-			s.unlock(required)
+			s.unlock(ctx, required)
 		}
 		proceed = s.Proceed == nil || s.stopped || ctx.Err() != nil || s.Proceed(ctx, st.spec)
 		if !proceed {

@@ -90,12 +90,6 @@ func activity(state string) string {
 	return "inactive"
 }
 
-// RepeatsOf returns the restarts and reloads that the action of a recipe's handler is known to make.
-func RepeatsOf(action tasks.Action) []hostrecord.Repeat {
-	_, inner := program.UserOf(action)
-	return ofHandler(inner, program.Pending).Repeats
-}
-
 // ofHandler returns the work of a recipe's handler, given what the probe of its marker has printed.
 func ofHandler(action tasks.Action, got string) Work {
 	repeats := func(manager, name string, verb hostrecord.Verb) Work {
