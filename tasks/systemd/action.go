@@ -9,6 +9,10 @@ import (
 // running, even after it has hit its start limit. It is skipped if the unit is
 // active and began starting after the change, and fails if there is no such unit.
 //
+// It also fails, and stays pending, if a unit that is PartOf= this one fails, as
+// postgresql@15-main is of postgresql. Only a part that was running or that the
+// unit wants counts. The next run starts that part again.
+//
 // OpenSSH's unit is ssh on Debian and sshd elsewhere; either name stands for the
 // one that the host has.
 type Restart string
@@ -16,7 +20,8 @@ type Restart string
 // Reload is an action that reloads the named unit, or restarts it if it cannot
 // reload. It is skipped if the unit began starting after the change, or is not
 // running, since it will read its configuration when it starts. It fails if there
-// is no such unit. The names ssh and sshd are interchangeable, as in [Restart].
+// is no such unit. As with [Restart], it fails if a running part of the unit does,
+// and the names ssh and sshd are interchangeable.
 type Reload string
 
 // DaemonReload is an action that makes systemd reload all unit files. It is
@@ -28,7 +33,7 @@ var _, _, _ tasks.Refuser = Restart(""), Reload(""), DaemonReload{}
 // Do restarts the unit, after a daemon-reload if its unit files have changed.
 // Unlike systemctl, it also waits for dependent units to restart, since later
 // tasks may check them. It fails if systemd stops the unit but does not start
-// it again because of an unmet condition.
+// it again because of an unmet condition, or if one of its parts fails.
 func (r Restart) Do() sh.Script {
 	return named(string(r), func(unit string) sh.Script { return sh.Lines(again(unit, "restart"), sh.Group(settled(unit))) })
 }
@@ -81,12 +86,15 @@ func again(unit, command string) sh.Script {
 	return sh.Lines(
 		sh.Group("if "+sh.Cmd("systemctl", "-q", "is-active", unit)+"; then ran=yes; else ran=; fi\n"+fresh(unit)),
 		sh.Group(`if [ -z "$ran" ] && `+missing(unit)+"; then\n"+sh.Cmd("echo", "there is no unit "+full(unit)+": install it, or correct the handler")+" >&2\nexit 1\nfi"),
-		sh.Group("if "+starts+`; then
+		sh.Group("restarts=\nif "+starts+`; then
+restarts=yes
 [ -z "$ran" ] || `+sh.Subshell(startable(unit))+" || exit\n"+unlimited(unit)+"\nfi"),
+		sh.Group(chooseParts(unit)),
 		sh.Group(explained(unit, sh.Cmd("systemctl", command, unit))),
 		sh.Group(`if [ -n "$ran" ]; then
 `+unskipped(unit)+`
 fi`),
+		sh.Group(survivingParts(unit)),
 	)
 }
 
@@ -127,7 +135,7 @@ if [ "$stale" = yes ]; then systemctl daemon-reload || exit; fi
 // ask returns a script that exits 0 if the unit is active and began starting
 // after the change. It runs idle for a stopped unit. For a unit that is
 // starting or stopping, the handler stays pending. So it does for one that does
-// not exist, which systemd shows as inactive.
+// not exist, which systemd shows as inactive, and for one with a part that is down.
 //
 // It uses the beginning of startup, because a service that was starting during
 // the change may have read the old configuration. The margin is two hundredths
@@ -135,9 +143,10 @@ if [ "$stale" = yes ]; then systemctl daemon-reload || exit; fi
 // systemd records the time shortly after it forks.
 func ask(unit string, idle sh.Script) sh.Script {
 	return `boot=$(cat /proc/sys/kernel/random/boot_id) || exit 2
-shown=$(` + sh.Cmd("systemctl", "show", "-p", "LoadState,ActiveState,InactiveExitTimestampMonotonic", unit) + `) || exit 2
+s=$(` + sh.Cmd("systemctl", "show", "-p", "Id,LoadState,ActiveState,InactiveExitTimestampMonotonic,ConsistsOf", unit) + `) || exit 2
+` + cutParts + `
 load= state= began=
-for line in $shown; do
+for line in $s; do
 	case $line in
 	LoadState=*) load=${line#*=} ;;
 	ActiveState=*) state=${line#*=} ;;
@@ -150,6 +159,7 @@ inactive|failed) [ "$load" != not-found ] || exit 1; ` + idle + ` ;;
 '') echo "systemctl printed no ActiveState" >&2; exit 2 ;;
 *) exit 1 ;;
 esac
+` + pendingParts(unit) + `
 [ "$boot" = "$owed_boot" ] || exit 0
 [ "$owed_at" != - ] || exit 1
 case $began in ''|*[!0-9]*) echo "systemctl printed no InactiveExitTimestampMonotonic" >&2; exit 2 ;; esac

@@ -12,14 +12,15 @@ import (
 // Probe queries systemd, which resolves aliases and succeeds even for unknown
 // units. For a unit that should run, it also prints related pacemaker resources
 // and, if the unit is missing, the other units. For one that should be stopped,
-// it prints the active triggers.
+// it prints the active triggers, and for one that should be started, the failed
+// parts that it wants.
 func (u Unit) Probe() sh.Script {
 	return "s=$(" + show(u.stays()) + sh.Word(u.Name) + `) && [ -n "$s" ] ` + orElsewhere + "\n" + u.describe("on_disk=")
 }
 
 // show returns the start of the command that prints the properties of units.
 func show(triggeredBy bool) sh.Script {
-	list := sh.Script(strings.Join(properties, ",")) + ",FragmentPath,DropInPaths"
+	list := sh.Script(strings.Join(properties, ",")) + ",FragmentPath,DropInPaths,ConsistsOf"
 	if triggeredBy {
 		list += ",TriggeredBy"
 	}
@@ -39,7 +40,7 @@ func (u Unit) describe(known sh.Script) sh.Script {
 	s := `case $s in *LoadState=not-found*)
 	` + missing + ` ;;
 esac
-`
+` + cutParts + "\n"
 	if u.Boot != "" || u.Mask != "" {
 		s += known + "\n" + unitfiles.Correct("systemctl") + "\n"
 	}
@@ -49,6 +50,9 @@ esac
 	}
 	if u.Boot == Enabled {
 		s += "\n" + probeLinks
+	}
+	if u.State == Started {
+		s += "\n" + u.probeParts()
 	}
 	if u.State == Started && !u.Stable {
 		s += "\n" + u.probeNote()

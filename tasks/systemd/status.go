@@ -25,6 +25,8 @@ type status struct {
 	resources []string // lines of the cluster's configuration
 	triggers  []string // units that run and may start this one
 
+	failedParts []string // failed units that are PartOf= this one, and that it wants
+
 	// Directories such as multi-user.target.wants that lack a link to the unit
 	// although [Install] asks for one.
 	unlinked []string
@@ -45,6 +47,8 @@ func parse(got string) (now status, err error) {
 			now.resources = append(now.resources, line)
 		case name == "Trigger" && property:
 			now.triggers = append(now.triggers, value)
+		case name == "FailedPart" && property:
+			now.failedParts = append(now.failedParts, value)
 		case name == "Unlinked" && property:
 			now.unlinked = append(now.unlinked, value)
 		case property:

@@ -42,6 +42,10 @@ import (
 // service in a container. Check mode predicts this, unless the condition is a
 // path that may exist by then. See systemctl(1) and
 // org.freedesktop.systemd1(5).
+//
+// Started also covers each unit that is PartOf= this one and that it wants, as
+// postgresql wants postgresql@15-main. If such a part has failed, the task starts
+// it, and fails if it does. A stopped or masked part is left alone.
 type Unit struct {
 	Name  string // as passed to systemctl; ".service" is optional
 	Mask  Mask
@@ -222,8 +226,10 @@ func (u Unit) planState(c *tasks.Change, now status, watch sh.Script) {
 	case u.State == Started && now.ended:
 		u.planEnded(c)
 	case u.State == Started && !now.running():
-		c.Differ("state", now.state(), "active", sh.Lines(u.start(now), sh.Subshell(watch)))
+		c.Differ("state", now.state(), "active", sh.Lines(now.onFailedParts("reset-failed"), u.start(now), sh.Subshell(watch), sh.Group(u.startedParts())))
 		preview(c, "state", sh.Lines(sh.Group(manual("Start", u.Name)), sh.Group(startable(u.Name))))
+	case u.State == Started && len(now.failedParts) > 0:
+		u.planParts(c, now)
 	case u.State == Stopped && !now.stopped():
 		c.Differ("state", now.state(), "inactive", explained(u.Name, sh.Cmd("systemctl", "stop", u.Name)))
 		preview(c, "state", manual("Stop", u.Name))

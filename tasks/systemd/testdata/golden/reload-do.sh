@@ -8,7 +8,9 @@ echo 'there is no unit nginx.service: install it, or correct the handler' >&2
 exit 1
 fi
 } &&
-{ if [ -n "$ran" ] && [ "$(systemctl show --value -p CanReload nginx)" != yes ]; then
+{ restarts=
+if [ -n "$ran" ] && [ "$(systemctl show --value -p CanReload nginx)" != yes ]; then
+restarts=yes
 [ -z "$ran" ] || ( said=$(systemd-analyze condition '--unit=nginx.service' 2>&1) && exit 0
 unmet=$(printf '%s\n' "$said" | sed -n '/=.* failed\.$/p')
 case $unmet in
@@ -20,6 +22,29 @@ exit 1
 ) || exit
 systemctl reset-failed nginx >/dev/null 2>&1 || :
 fi
+} &&
+{ s=$(systemctl show -p Id,ConsistsOf nginx) || exit
+parts=
+case $s in *[[:cntrl:]]ConsistsOf=*)
+	rest=${s#*[[:cntrl:]]ConsistsOf=}
+	parts=${rest%%[[:cntrl:]]*}
+	s=${s%%[[:cntrl:]]ConsistsOf=*}${rest#"$parts"} ;;
+esac
+watched= retried=
+[ -z "$parts" ] || pulled=$(systemctl show --value -p Wants,Requires nginx) || exit 2
+for part in $parts; do
+	wanted=
+	for other in $pulled; do [ "$other" != "$part" ] || wanted=yes; done
+	case $part in \"*) eval "part=$part" ;; esac
+	facts=$(systemctl show -p LoadState,Type,ActiveState,SubState,Result,ActiveEnterTimestampMonotonic -- "$part") || exit 2
+	case $facts in *LoadState=loaded*) ;; *) continue ;; esac
+	if [ -n "$wanted" ] && [ -n "$restarts" ]; then :
+	elif case $facts in *ActiveState=failed*) ;; *Result=success*) false ;; *SubState=auto-restart*) ;; *) false ;; esac && [ -f "$hrun_state/failed-$part" ] && read -r noted <"$hrun_state/failed-$part" && entered=${facts#*ActiveEnterTimestampMonotonic=} && entered=${entered%%[[:cntrl:]]*} && [ "$noted" = "$entered" ]; then retried="$retried $part"
+	else case $facts in *ActiveState=active*|*ActiveState=reloading*) ;; *) continue ;; esac
+	fi
+	watched="$watched $part"
+	systemctl reset-failed -- "$part" >/dev/null 2>&1 || :
+done
 } &&
 { began=$(date +%s)
 { systemctl try-reload-or-restart nginx
@@ -39,4 +64,26 @@ case $shown in *ActiveState=inactive*)
 	[ -z "$why" ] || { printf '%s\n' "systemd did not start it, because a condition in its unit file is not met: $why" >&2; exit 1; } ;;
 esac
 fi
+} &&
+{ [ -z "$retried" ] || systemctl start -- $retried 2>/dev/null || :
+n=0 unsure= down=
+for part in $watched; do
+	while [ $n -lt 600 ] && job=$(systemctl show --value -p Job -- "$part") && [ -n "$job" ]; do
+		sleep 0.2; n=$((n+1))
+	done
+	case $(systemctl show --value -p Type -- "$part") in simple|exec|idle) unsure=yes ;; esac
+done
+[ -z "$unsure" ] || sleep 1
+for part in $watched; do
+	facts=$(systemctl show -p LoadState,Type,ActiveState,SubState,Result,ActiveEnterTimestampMonotonic -- "$part") || exit 2
+	if case $facts in *ActiveState=failed*) ;; *Result=success*) false ;; *SubState=auto-restart*) ;; *) false ;; esac; then
+		down=yes
+		printf '%s, which is part of %s, has failed\n' "$part" nginx.service >&2
+		journalctl --sync >/dev/null 2>&1
+		journalctl -u "$part" -n 20 --no-pager -o cat --since "@$began" >&2
+		mkdir -p "${hrun_state:?}" && entered=${facts#*ActiveEnterTimestampMonotonic=} && entered=${entered%%[[:cntrl:]]*} && echo "$entered" >"$hrun_state/failed-$part"
+	elif [ -f "$hrun_state/failed-$part" ]; then rm "$hrun_state/failed-$part"
+	fi
+done
+[ -z "$down" ]
 }

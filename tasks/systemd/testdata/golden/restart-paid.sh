@@ -1,7 +1,13 @@
 boot=$(cat /proc/sys/kernel/random/boot_id) || exit 2
-shown=$(systemctl show -p LoadState,ActiveState,InactiveExitTimestampMonotonic corosync) || exit 2
+s=$(systemctl show -p Id,LoadState,ActiveState,InactiveExitTimestampMonotonic,ConsistsOf corosync) || exit 2
+parts=
+case $s in *[[:cntrl:]]ConsistsOf=*)
+	rest=${s#*[[:cntrl:]]ConsistsOf=}
+	parts=${rest%%[[:cntrl:]]*}
+	s=${s%%[[:cntrl:]]ConsistsOf=*}${rest#"$parts"} ;;
+esac
 load= state= began=
-for line in $shown; do
+for line in $s; do
 	case $line in
 	LoadState=*) load=${line#*=} ;;
 	ActiveState=*) state=${line#*=} ;;
@@ -14,6 +20,15 @@ inactive|failed) [ "$load" != not-found ] || exit 1; exit 1 ;;
 '') echo "systemctl printed no ActiveState" >&2; exit 2 ;;
 *) exit 1 ;;
 esac
+[ -z "$parts" ] || pulled=$(systemctl show --value -p Wants,Requires corosync) || exit 2
+for part in $parts; do
+	wanted=
+	for other in $pulled; do [ "$other" != "$part" ] || wanted=yes; done
+	case $part in \"*) eval "part=$part" ;; esac
+	facts=$(systemctl show -p LoadState,Type,ActiveState,SubState,Result,ActiveEnterTimestampMonotonic -- "$part") || exit 2
+	case $facts in *LoadState=loaded*) ;; *) continue ;; esac
+	if case $facts in *ActiveState=failed*) ;; *Result=success*) false ;; *SubState=auto-restart*) ;; *) false ;; esac && { [ -n "$wanted" ] || { [ -f "$hrun_state/failed-$part" ] && read -r noted <"$hrun_state/failed-$part" && entered=${facts#*ActiveEnterTimestampMonotonic=} && entered=${entered%%[[:cntrl:]]*} && [ "$noted" = "$entered" ]; }; }; then exit 1; fi
+done
 [ "$boot" = "$owed_boot" ] || exit 0
 [ "$owed_at" != - ] || exit 1
 case $began in ''|*[!0-9]*) echo "systemctl printed no InactiveExitTimestampMonotonic" >&2; exit 2 ;; esac

@@ -1,4 +1,4 @@
-s=$(systemctl show -p Id,Names,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload,FragmentPath,DropInPaths,TriggeredBy haproxy) && [ -n "$s" ] || {
+s=$(systemctl show -p Id,Names,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload,FragmentPath,DropInPaths,ConsistsOf,TriggeredBy haproxy) && [ -n "$s" ] || {
 	rc=$?
 	[ ! -d /run/systemd/system ] || exit $rc
 	if [ -d /run/openrc ]; then init=OpenRC; else read -r init </proc/1/comm; fi
@@ -11,7 +11,13 @@ case $s in *LoadState=not-found*)
 	for dir in $dirs; do set -- "$@" "$dir"/*.service; done
 	owner=$(grep -slE '^Alias=(.*[[:space:]])?haproxy\.service([[:space:]]|$)' "$@")
 	[ -z "$owner" ] || owner=$(printf '%s\n' "$owner" | grep -v '@\.' | head -n 1)
-	[ -z "$owner" ] || s=$(systemctl show -p Id,Names,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload,FragmentPath,DropInPaths,TriggeredBy "${owner##*/}") || exit ;;
+	[ -z "$owner" ] || s=$(systemctl show -p Id,Names,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload,FragmentPath,DropInPaths,ConsistsOf,TriggeredBy "${owner##*/}") || exit ;;
+esac
+parts=
+case $s in *[[:cntrl:]]ConsistsOf=*)
+	rest=${s#*[[:cntrl:]]ConsistsOf=}
+	parts=${rest%%[[:cntrl:]]*}
+	s=${s%%[[:cntrl:]]ConsistsOf=*}${rest#"$parts"} ;;
 esac
 on_disk=
 case $s in *UnitFileState=generated*|*UnitFileState=transient*) ;; *UnitFileState=[a-z]*)

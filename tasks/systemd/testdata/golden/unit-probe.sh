@@ -1,4 +1,4 @@
-s=$(systemctl show -p Id,Names,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload,FragmentPath,DropInPaths haproxy) && [ -n "$s" ] || {
+s=$(systemctl show -p Id,Names,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload,FragmentPath,DropInPaths,ConsistsOf haproxy) && [ -n "$s" ] || {
 	rc=$?
 	[ ! -d /run/systemd/system ] || exit $rc
 	if [ -d /run/openrc ]; then init=OpenRC; else read -r init </proc/1/comm; fi
@@ -11,8 +11,14 @@ case $s in *LoadState=not-found*)
 	for dir in $dirs; do set -- "$@" "$dir"/*.service; done
 	owner=$(grep -slE '^Alias=(.*[[:space:]])?haproxy\.service([[:space:]]|$)' "$@")
 	[ -z "$owner" ] || owner=$(printf '%s\n' "$owner" | grep -v '@\.' | head -n 1)
-	[ -z "$owner" ] || s=$(systemctl show -p Id,Names,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload,FragmentPath,DropInPaths "${owner##*/}") || exit
+	[ -z "$owner" ] || s=$(systemctl show -p Id,Names,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload,FragmentPath,DropInPaths,ConsistsOf "${owner##*/}") || exit
 	case $s in *LoadState=not-found*) ls $dirs 2>/dev/null | grep '\.service$' ;; esac ;;
+esac
+parts=
+case $s in *[[:cntrl:]]ConsistsOf=*)
+	rest=${s#*[[:cntrl:]]ConsistsOf=}
+	parts=${rest%%[[:cntrl:]]*}
+	s=${s%%[[:cntrl:]]ConsistsOf=*}${rest#"$parts"} ;;
 esac
 on_disk=
 case $s in *UnitFileState=generated*|*UnitFileState=transient*) ;; *UnitFileState=[a-z]*)
@@ -72,6 +78,15 @@ case $s in *UnitFileState=enabled*FragmentPath=/*|*FragmentPath=/*UnitFileState=
 	for unit in $wants; do linked "$unit.wants"; done
 	for unit in $requires; do linked "$unit.requires"; done ;;
 esac
+[ -z "$parts" ] || pulled=$(systemctl show --value -p Wants,Requires haproxy) || exit 2
+for part in $parts; do
+	wanted=
+	for other in $pulled; do [ "$other" != "$part" ] || wanted=yes; done
+	case $part in \"*) eval "part=$part" ;; esac
+	facts=$(systemctl show -p LoadState,Type,ActiveState,SubState,Result,ActiveEnterTimestampMonotonic -- "$part") || exit 2
+	case $facts in *LoadState=loaded*) ;; *) continue ;; esac
+	if [ -n "$wanted" ] && case $facts in *ActiveState=failed*) ;; *) false ;; esac; then printf 'FailedPart=%s\n' "$part"; fi
+done
 if [ -f "$hrun_state"/ended-haproxy.service ] && read -r by <"$hrun_state"/ended-haproxy.service && read -r run </proc/sys/kernel/random/boot_id && run=$run.$$ && [ "$by" = "$run" ]; then rm "$hrun_state"/ended-haproxy.service && echo Ended=yes; fi
 d=/var/lib/pacemaker
 if [ -d "$d" ]; then

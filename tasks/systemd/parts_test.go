@@ -1,0 +1,83 @@
+package systemd
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/tasks/taskstest"
+)
+
+// umbrella is a manager with an active unit, which has one part. That part's state is in $ROOT/part.
+// It fails to start while $ROOT/bad exists.
+const umbrella = `for unit; do :; done
+start() { if [ -e "$ROOT/bad" ]; then echo failed; else echo active; fi >"$ROOT/part"; }
+quoted='"a\\x2db.service"' state=$(cat "$ROOT/part")
+case $* in
+*--value*Wants*) [ ! -e "$ROOT/wanted" ] || printf '%s\n' "other.service $quoted" ;;
+*--value*) ;;
+show*'a\x2db.service') printf '%s\n' LoadState=loaded ActiveState=$state ActiveEnterTimestampMonotonic=5 ;;
+show*) printf '%s\n' Id=all.service Names=all.service "ConsistsOf=$quoted" LoadState=loaded ActiveState=active SubState=exited UnitFileState=static NeedDaemonReload=no ;;
+*restart*) if [ -e "$ROOT/wanted" ] || [ $state = active ]; then start; fi ;;
+'start -- a\x2db.service') start ;;
+esac`
+
+func umbrellaHost(t *testing.T, kind, state string, wanted bool) *taskstest.Host {
+	t.Helper()
+	h := taskstest.NewHost(t, kind, map[string]string{"systemctl": umbrella, "systemd-analyze": "", "journalctl": ""})
+	write(t, h.Root, "part", state)
+	write(t, h.Root, "bad", "")
+	if wanted {
+		write(t, h.Root, "wanted", "")
+	}
+	return h
+}
+
+func TestHandlerFailsWithAPart(t *testing.T) {
+	const env = `hrun_state="$ROOT/state" owed_boot=another owed_at=1` + "\n"
+	for _, c := range []struct {
+		state         string
+		wanted, fails bool
+	}{{"active", true, true}, {"active", false, true}, {"failed", true, true}, {"failed", false, false}, {"inactive", false, false}} {
+		for _, kind := range taskstest.Kinds() {
+			h := umbrellaHost(t, kind, c.state, c.wanted)
+			for range 2 {
+				r := h.Run(env + Restart("all").Do())
+				blames := strings.Contains(r.Stderr, `a\x2db.service, which is part of all.service, has failed`)
+				pending := h.Run(env+Restart("all").Paid()).Status == 1
+				if (r.Status != 0) != c.fails || blames != c.fails || pending != c.fails {
+					t.Errorf("%+v with %s: pending: %v after %+v", c, kind, pending, r)
+				}
+			}
+			r := h.Run(env + `rm "$ROOT/bad" && ` + Reload("all").Do() + ` && cat "$ROOT/part"`)
+			if r.Status != 0 || (r.Stdout == "active\n") != c.fails {
+				t.Errorf("%+v with %s, once corrected: %+v", c, kind, r)
+			}
+		}
+	}
+}
+
+func TestStartedCoversAFailedPart(t *testing.T) {
+	for _, c := range []struct {
+		state          string
+		wanted, starts bool
+	}{{"failed", true, true}, {"failed", false, false}, {"inactive", true, false}, {"active", true, false}} {
+		h := umbrellaHost(t, "dash", c.state, c.wanted)
+		u := Unit{Name: "all", State: Started, pacemaker: h.Root + "/none"}
+		got := h.Run(u.Probe()).Stdout
+		change, err := u.Plan(got)
+		if err != nil || change.Empty() == c.starts {
+			t.Fatalf("%+v: %v: %v", c, change.Steps, err)
+		}
+		if !c.starts {
+			if got != "Id=all.service\nNames=all.service\n"+printed("loaded", "active", "exited", "static") {
+				t.Errorf("%+v: the probe prints %q", c, got)
+			}
+			continue
+		}
+		bad := h.Run(change.Script())
+		good := h.Run(`rm "$ROOT/bad" && ` + change.Script() + ` && cat "$ROOT/part"`)
+		if bad.Status == 0 || good.Stdout != "active\n" {
+			t.Errorf("with a bad setting: %+v; with a good one: %+v", bad, good)
+		}
+	}
+}
