@@ -61,4 +61,11 @@ func (d DropIn) Effects(got string) tasks.Effects {
 }
 
 // Effects implements [tasks.Declarer].
-func (t Timer) Effects(got string) tasks.Effects { return t.parts().Effects(got) }
+func (t Timer) Effects(got string) tasks.Effects {
+	e := t.parts().Effects(got)
+	c, _ := t.Plan(got)
+	if t.Command != "" && !t.Absent && !c.Empty() { // a package of its name may bring a daemon
+		e.Reads = append(e.Reads, tasks.Package.Of(t.Name)...)
+	}
+	return e
+}

@@ -20,14 +20,23 @@ import (
 //
 // OnCalendar or OnBoot is required. They can be combined with each other and
 // with Every.
+//
+// The service replaces an existing job of its name, such as logrotate. Plan
+// returns an error if that unit is a shipped service or a daemon: one with
+// RemainAfterExit or Restart=always, or one that neither is Type=oneshot nor
+// comes with a timer. To replace it anyway, use [UnitFile] and leave Command empty.
+//
+// The task warns if Command has a shell's redirection or pipe, or a format of
+// date(1) with a single "%". Once the service is written, it also warns if the
+// host lacks the user or the program.
 type Timer struct {
 	Name        string // without a suffix
 	Description string // one line, without specifiers: "%" and "%%" both show as "%"; empty means Name
 
 	// Command is an absolute path with arguments, as in ExecStart= in
 	// systemd.service(5). No shell is involved, and "%" and "$" must be
-	// doubled. Empty means that NAME.service already exists. Otherwise that
-	// must not be the unit of a shipped service.
+	// doubled. Empty means that NAME.service already exists. Every user of the
+	// host can read it, so it must not contain a secret.
 	Command string
 	User    string // user to run as; empty means root
 
@@ -40,8 +49,8 @@ type Timer struct {
 	Unverified bool // skip systemd-analyze, as for [UnitFile]
 
 	// Absent stops the timer and removes its file, and the service file too if
-	// Command is set and no shipped service has replaced it. A run in progress
-	// continues.
+	// Command is set and that is not a shipped service or a daemon. A run in
+	// progress continues.
 	Absent bool
 }
 

@@ -65,7 +65,7 @@ func TestTimerWithoutRunsIsRestartedForANewSchedule(t *testing.T) {
 
 func TestTimerSparesAShippedService(t *testing.T) {
 	for _, absent := range []bool{false, true} {
-		for body, isShipped := range map[string]bool{unitfiles.ShippedHeader + "\n[Service]\n": true, "[Service]\n": false} {
+		for body, isShipped := range map[string]bool{unitfiles.ShippedHeader + "\n[Service]\n": true, "[Service]\nType=oneshot\n": false} {
 			timer := Timer{Name: "a", Command: "/bin/true", OnBoot: 1, Absent: absent}
 			h, f := fileOn(t, timer, "running", func(string) string { return body }, 0)
 			change, err := f.Plan(h.Run(f.Probe()).Stdout)

@@ -85,12 +85,16 @@ func (f UnitFile) Plan(got string) (c tasks.Change, err error) {
 	if err := f.Validate(); err != nil {
 		return c, err
 	}
-	finding, got := cutTimerFinding(got)
-	if finding == shipped && f.Absent { // it has replaced the timer's service
+	finding, daemon, got := cutTimerFinding(got)
+	if f.Absent && (finding == shipped || finding == replaces) { // the file is not the timer's service
 		return c, nil
 	}
 	if finding == shipped {
 		return c, &tasks.FinalError{Err: fmt.Errorf("%s is the unit of a shipped service; give the timer another Name", f.Name)}
+	}
+	err = f.refuseDaemon(finding, daemon)
+	if err != nil && !f.Absent {
+		return c, err
 	}
 	stale, rest, err := reread(got)
 	if err != nil {
@@ -104,6 +108,9 @@ func (f UnitFile) Plan(got string) (c tasks.Change, err error) {
 	reload(&c, stale)
 	if missesSchedule {
 		c.Differ("state", "elapsed", "restarted", restartTimer(f.Name))
+	}
+	if f.ofTimer == commandFile {
+		f.warnOfJob(&c, finding)
 	}
 	return c, nil
 }

@@ -58,6 +58,7 @@ func (s Sequence) Change(got string) (all tasks.Change, err error) {
 		if err != nil {
 			return tasks.Change{}, err
 		}
+		all.Found = cmp.Or(all.Found, c.Found)
 		all.Warning = cmp.Or(all.Warning, c.Warning)
 		all.Tentative = cmp.Or(all.Tentative, c.Tentative)
 		for _, step := range c.Steps {

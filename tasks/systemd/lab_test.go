@@ -1,0 +1,122 @@
+//go:build lab
+
+package systemd_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/recipestest/containertest"
+	"github.com/hrun-dev/hrun/recipes/vm"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
+	"github.com/hrun-dev/hrun/tasks/systemd"
+)
+
+// site has tasks, which notify the handler if there is one.
+type site struct {
+	work    []tasks.Task
+	handler tasks.Action
+}
+
+func do(work ...tasks.Task) site { return site{work: work} }
+
+func (s site) Build(p *recipes.Play) error { return p.On("box", s) }
+
+func (s site) On(h *recipes.Host) error {
+	if s.handler == nil {
+		h.Do(s.work...)
+		return nil
+	}
+	h.DoThen(s.work[0], h.Handler("handler", s.handler))
+	return nil
+}
+
+type box struct{ *containertest.Containers }
+
+func (b box) fails(t *testing.T, s site, want string) {
+	t.Helper()
+	_, err := b.Try(s)
+	if err == nil || !strings.Contains(fmt.Sprint(err), want) {
+		t.Errorf("%v: got %v, want %q", s, err, want)
+	}
+}
+
+func (b box) passes(t *testing.T, s site) {
+	t.Helper()
+	_, err := b.Try(s)
+	if err != nil {
+		t.Errorf("%v: %v", s, err)
+	}
+}
+
+func (b box) wantState(t *testing.T, unit, want string) {
+	t.Helper()
+	got := strings.TrimSpace(b.Sh("box", sh.Cmd("systemctl", "show", "--value", "-p", "ActiveState", unit)))
+	if got != want {
+		t.Errorf("%s is %s, want %s", unit, got, want)
+	}
+}
+
+func TestLabUnits(t *testing.T) {
+	b := box{containertest.Start(t, "box", vm.Parameters{})}
+	b.Sh("box", `cd /lib/systemd/system &&
+printf '[Service]\nType=oneshot\nRemainAfterExit=on\nExecStart=/bin/true\nExecReload=/bin/true\n[Install]\nWantedBy=multi-user.target\n' >db.service &&
+printf '[Unit]\nPartOf=db.service\n[Service]\nExecStartPre=/bin/grep -q good /etc/db-%%i\nExecStart=/bin/sleep infinity\n' >db@.service &&
+printf '[Service]\nExecStart=/bin/sleep infinity\n' >web.service &&
+mkdir db.service.wants && ln -s ../db@.service db.service.wants/db@main.service &&
+echo good | tee /etc/db-main >/etc/db-extra && systemctl daemon-reload && systemctl start db db@extra && ! systemctl start db@old`)
+	t.Run("parts", b.testParts)
+	t.Run("timers", b.testTimers)
+}
+
+func (b box) testParts(t *testing.T) {
+	set := func(part, body string) site {
+		return site{[]tasks.Task{file.Content{Path: "/etc/db-" + part, Body: body}}, systemd.Restart("db")}
+	}
+	running := do(systemd.Running("db"))
+	for _, part := range []string{"extra", "main"} {
+		b.fails(t, set(part, "bad"), "db@"+part)
+		b.fails(t, set(part, "bad"), "db@"+part)
+		b.passes(t, set(part, "good"))
+		b.wantState(t, "db@"+part, "active")
+	}
+	b.wantState(t, "db@old", "failed")
+
+	b.Sh("box", "echo bad >/etc/db-main && ! systemctl restart db@main")
+	b.fails(t, running, "db@main")
+	b.Sh("box", "systemctl stop db")
+	b.fails(t, running, "db@main")
+	b.Sh("box", "echo good >/etc/db-main")
+	b.passes(t, running)
+	b.wantState(t, "db@main", "active")
+
+	b.Sh("box", "systemctl stop db@main")
+	b.passes(t, running)
+	b.wantState(t, "db@main", "inactive")
+}
+
+func (b box) testTimers(t *testing.T) {
+	timer := func(name string) systemd.Timer {
+		return systemd.Timer{Name: name, Command: "/bin/true", OnCalendar: []string{"daily"}}
+	}
+	for _, name := range []string{"web", "db", "db@main", "sshd"} {
+		_, err := runner.New(b.Inventory, b.Options()).Check(t.Context(), do(timer(name)))
+		if !strings.Contains(fmt.Sprint(err), "is a daemon") {
+			t.Errorf("check of %s: %v", name, err)
+		}
+		b.fails(t, do(timer(name)), "is a daemon")
+	}
+	b.fails(t, do(file.Content{Path: "/lib/systemd/system/new.service", Body: "[Service]\nExecStart=/bin/sleep 9\n"}, timer("new")), "is a daemon")
+	b.Sh("box", "cd /etc/systemd/system && ! ls | grep -E '^(web|db|new).*[.](service|timer)$'")
+	b.passes(t, do(timer("fstrim"), timer("apt-daily")))
+
+	b.Sh("box", `printf '[Service]\nType=oneshot\nExecStart=/bin/true\n' >/etc/systemd/system/web.service && systemctl daemon-reload`)
+	b.fails(t, do(timer("web")), "once with Absent")
+	b.passes(t, do(systemd.Timer{Name: "web", Command: "/bin/true", Absent: true}, systemd.Unit{Name: "web", State: systemd.Started}))
+	b.wantState(t, "web", "active")
+}
