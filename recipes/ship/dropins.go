@@ -39,8 +39,16 @@ func (d dropIns) Probe() sh.Script {
 }
 
 // dumpUnit defines "setting", which prints the values of a setting, one on each line. It loads the drop-ins with
-// a stub, since the unit may not be installed yet, and may itself override a variable on purpose.
-const dumpUnit = `dump=$(
+// a stub, since the unit may not be installed yet, and may itself override a variable on purpose. Loading
+// touches a file in /run/systemd, so it is left out unless the service may have a drop-in.
+const dumpUnit = `set +f
+loaded=$(systemctl show --value -p DropInPaths "$name") || exit
+dump=$(
+	found=$loaded
+	for dir in /etc/systemd/system* /run/systemd/system* /usr/local/lib/systemd/system /usr/lib/systemd/system /lib/systemd/system; do
+		for f in "$dir/$name".d/*.conf "$dir"/service.d/*.conf "$dir/${name%%-*}"*-.service.d/*.conf; do [ ! -f "$f" ] || found=yes; done
+	done
+	[ -n "$found" ] || exit 0
 	stub=$(mktemp -d) || exit
 	trap 'rm -rf "$stub"' EXIT
 	printf '%s\n' '[Unit]' DefaultDependencies=no '[Service]' ExecStart=/bin/true EnvironmentFile=/release >"$stub/$name"
@@ -53,9 +61,7 @@ setting() { printf '%s\n' "$dump" | sed -n "s/^[[:space:]]*$1: //p"; }
 const untested = "untested\n"
 
 // findCommand also looks elsewhere for drop-ins, since there is no dump if one makes the unit invalid.
-const findCommand = `loaded=$(systemctl show --value -p DropInPaths "$name") || exit
-set +f
-exists=
+const findCommand = `exists=
 for f in "/etc/systemd/system/$name.d"/*.conf $loaded $(setting 'DropIn Path'); do
 	[ -f "$f" ] || continue
 	exists=yes
