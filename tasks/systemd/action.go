@@ -9,9 +9,9 @@ import (
 // running, even after it has hit its start limit. It is skipped if the unit is
 // active and began starting after the change, and fails if there is no such unit.
 //
-// It also fails, and stays pending, if a unit that is PartOf= this one fails, as
-// postgresql@15-main is of postgresql. Only a part that was running or that the
-// unit wants counts. The next run starts that part again.
+// It also fails if a unit that is PartOf= this one was running and has failed, as
+// postgresql@15-main may with postgresql. It then stays pending until that part runs
+// again, or its failure is reset.
 //
 // OpenSSH's unit is ssh on Debian and sshd elsewhere; either name stands for the
 // one that the host has.
@@ -86,8 +86,7 @@ func again(unit, command string) sh.Script {
 	return sh.Lines(
 		sh.Group("if "+sh.Cmd("systemctl", "-q", "is-active", unit)+"; then ran=yes; else ran=; fi\n"+fresh(unit)),
 		sh.Group(`if [ -z "$ran" ] && `+missing(unit)+"; then\n"+sh.Cmd("echo", "there is no unit "+full(unit)+": install it, or correct the handler")+" >&2\nexit 1\nfi"),
-		sh.Group("restarts=\nif "+starts+`; then
-restarts=yes
+		sh.Group("if "+starts+`; then
 [ -z "$ran" ] || `+sh.Subshell(startable(unit))+" || exit\n"+unlimited(unit)+"\nfi"),
 		sh.Group(chooseParts(unit)),
 		sh.Group(explained(unit, sh.Cmd("systemctl", command, unit))),
@@ -135,7 +134,7 @@ if [ "$stale" = yes ]; then systemctl daemon-reload || exit; fi
 // ask returns a script that exits 0 if the unit is active and began starting
 // after the change. It runs idle for a stopped unit. For a unit that is
 // starting or stopping, the handler stays pending. So it does for one that does
-// not exist, which systemd shows as inactive, and for one with a part that is down.
+// not exist, which systemd shows as inactive, and for one with a part that the handler has taken down.
 //
 // It uses the beginning of startup, because a service that was starting during
 // the change may have read the old configuration. The margin is two hundredths
@@ -159,7 +158,7 @@ inactive|failed) [ "$load" != not-found ] || exit 1; ` + idle + ` ;;
 '') echo "systemctl printed no ActiveState" >&2; exit 2 ;;
 *) exit 1 ;;
 esac
-` + pendingParts(unit) + `
+` + pendingParts() + `
 [ "$boot" = "$owed_boot" ] || exit 0
 [ "$owed_at" != - ] || exit 1
 case $began in ''|*[!0-9]*) echo "systemctl printed no InactiveExitTimestampMonotonic" >&2; exit 2 ;; esac

@@ -67,7 +67,7 @@ func TestLabUnits(t *testing.T) {
 	b.Sh("box", `cd /lib/systemd/system &&
 printf '[Service]\nType=oneshot\nRemainAfterExit=on\nExecStart=/bin/true\nExecReload=/bin/true\n[Install]\nWantedBy=multi-user.target\n' >db.service &&
 printf '[Unit]\nPartOf=db.service\n[Service]\nExecStartPre=/bin/grep -q good /etc/db-%%i\nExecStart=/bin/sleep infinity\n' >db@.service &&
-printf '[Service]\nExecStart=/bin/sleep infinity\n' >web.service &&
+printf '[Service]\nExecStart=/bin/sleep infinity\n[Install]\nWantedBy=multi-user.target\n' >web.service &&
 mkdir db.service.wants && ln -s ../db@.service db.service.wants/db@main.service &&
 echo good | tee /etc/db-main >/etc/db-extra && systemctl daemon-reload && systemctl start db db@extra && ! systemctl start db@old`)
 	t.Run("parts", b.testParts)
@@ -78,40 +78,37 @@ func (b box) testParts(t *testing.T) {
 	set := func(part, body string) site {
 		return site{[]tasks.Task{file.Content{Path: "/etc/db-" + part, Body: body}}, systemd.Restart("db")}
 	}
-	running := do(systemd.Running("db"))
-	for _, part := range []string{"extra", "main"} {
-		b.fails(t, set(part, "bad"), "db@"+part)
-		b.fails(t, set(part, "bad"), "db@"+part)
-		b.passes(t, set(part, "good"))
-		b.wantState(t, "db@"+part, "active")
+	b.fails(t, set("main", "bad"), "db@main")
+	b.fails(t, set("main", "bad"), "db@main")
+	b.fails(t, set("main", "worse"), "db@main")
+	result, err := runner.New(b.Inventory, b.Options()).Apply(t.Context(), do(systemd.Running("db")))
+	if err != nil || !strings.Contains(fmt.Sprint(result.Warnings), "db@main.service has failed") {
+		t.Errorf("warnings %q: %v", result.Warnings, err)
 	}
-	b.wantState(t, "db@old", "failed")
-
-	b.Sh("box", "echo bad >/etc/db-main && ! systemctl restart db@main")
-	b.fails(t, running, "db@main")
-	b.Sh("box", "systemctl stop db")
-	b.fails(t, running, "db@main")
-	b.Sh("box", "echo good >/etc/db-main")
-	b.passes(t, running)
+	b.passes(t, set("main", "good"))
 	b.wantState(t, "db@main", "active")
 
-	b.Sh("box", "systemctl stop db@main")
-	b.passes(t, running)
-	b.wantState(t, "db@main", "inactive")
+	// The unit does not want this part, so nothing starts it again.
+	b.fails(t, set("extra", "bad"), "db@extra")
+	b.fails(t, set("extra", "good"), "db@extra")
+	b.Sh("box", "systemctl reset-failed db@extra")
+	b.passes(t, set("extra", "good"))
+	b.wantState(t, "db@extra", "inactive")
+	b.wantState(t, "db@old", "failed")
 }
 
 func (b box) testTimers(t *testing.T) {
 	timer := func(name string) systemd.Timer {
 		return systemd.Timer{Name: name, Command: "/bin/true", OnCalendar: []string{"daily"}}
 	}
-	for _, name := range []string{"web", "db", "db@main", "sshd"} {
+	for _, name := range []string{"web", "db", "sshd"} {
 		_, err := runner.New(b.Inventory, b.Options()).Check(t.Context(), do(timer(name)))
 		if !strings.Contains(fmt.Sprint(err), "is a daemon") {
 			t.Errorf("check of %s: %v", name, err)
 		}
 		b.fails(t, do(timer(name)), "is a daemon")
 	}
-	b.fails(t, do(file.Content{Path: "/lib/systemd/system/new.service", Body: "[Service]\nExecStart=/bin/sleep 9\n"}, timer("new")), "is a daemon")
+	b.fails(t, do(file.Content{Path: "/lib/systemd/system/new.service", Body: "[Service]\nType=notify\nExecStart=/bin/sleep 9\n"}, timer("new")), "is a daemon")
 	b.Sh("box", "cd /etc/systemd/system && ! ls | grep -E '^(web|db|new).*[.](service|timer)$'")
 	b.passes(t, do(timer("fstrim"), timer("apt-daily")))
 

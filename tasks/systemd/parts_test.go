@@ -18,7 +18,6 @@ case $* in
 show*'a\x2db.service') printf '%s\n' LoadState=loaded ActiveState=$state ActiveEnterTimestampMonotonic=5 ;;
 show*) printf '%s\n' Id=all.service Names=all.service "ConsistsOf=$quoted" LoadState=loaded ActiveState=active SubState=exited UnitFileState=static NeedDaemonReload=no ;;
 *restart*) if [ -e "$ROOT/wanted" ] || [ $state = active ]; then start; fi ;;
-'start -- a\x2db.service') start ;;
 esac`
 
 func umbrellaHost(t *testing.T, kind, state string, wanted bool) *taskstest.Host {
@@ -37,7 +36,7 @@ func TestHandlerFailsWithAPart(t *testing.T) {
 	for _, c := range []struct {
 		state         string
 		wanted, fails bool
-	}{{"active", true, true}, {"active", false, true}, {"failed", true, true}, {"failed", false, false}, {"inactive", false, false}} {
+	}{{"active", true, true}, {"active", false, true}, {"failed", true, false}, {"failed", false, false}, {"inactive", false, false}} {
 		for _, kind := range taskstest.Kinds() {
 			h := umbrellaHost(t, kind, c.state, c.wanted)
 			for range 2 {
@@ -48,36 +47,29 @@ func TestHandlerFailsWithAPart(t *testing.T) {
 					t.Errorf("%+v with %s: pending: %v after %+v", c, kind, pending, r)
 				}
 			}
-			r := h.Run(env + `rm "$ROOT/bad" && ` + Reload("all").Do() + ` && cat "$ROOT/part"`)
-			if r.Status != 0 || (r.Stdout == "active\n") != c.fails {
+			r := h.Run(env + `rm "$ROOT/bad" && ` + Restart("all").Do())
+			staysDown := c.fails && !c.wanted
+			if (r.Status != 0) != staysDown {
 				t.Errorf("%+v with %s, once corrected: %+v", c, kind, r)
 			}
 		}
 	}
 }
 
-func TestStartedCoversAFailedPart(t *testing.T) {
+func TestStartedWarnsOfAFailedPart(t *testing.T) {
 	for _, c := range []struct {
-		state          string
-		wanted, starts bool
+		state         string
+		wanted, warns bool
 	}{{"failed", true, true}, {"failed", false, false}, {"inactive", true, false}, {"active", true, false}} {
 		h := umbrellaHost(t, "dash", c.state, c.wanted)
 		u := Unit{Name: "all", State: Started, pacemaker: h.Root + "/none"}
 		got := h.Run(u.Probe()).Stdout
 		change, err := u.Plan(got)
-		if err != nil || change.Empty() == c.starts {
-			t.Fatalf("%+v: %v: %v", c, change.Steps, err)
+		if err != nil || !change.Empty() || strings.Contains(change.Warning, `its part a\x2db.service has failed`) != c.warns {
+			t.Errorf("%+v: %+v: %v", c, change, err)
 		}
-		if !c.starts {
-			if got != "Id=all.service\nNames=all.service\n"+printed("loaded", "active", "exited", "static") {
-				t.Errorf("%+v: the probe prints %q", c, got)
-			}
-			continue
-		}
-		bad := h.Run(change.Script())
-		good := h.Run(`rm "$ROOT/bad" && ` + change.Script() + ` && cat "$ROOT/part"`)
-		if bad.Status == 0 || good.Stdout != "active\n" {
-			t.Errorf("with a bad setting: %+v; with a good one: %+v", bad, good)
+		if !c.warns && got != "Id=all.service\nNames=all.service\n"+printed("loaded", "active", "exited", "static") {
+			t.Errorf("%+v: the probe prints %q", c, got)
 		}
 	}
 }

@@ -23,8 +23,8 @@ import (
 //
 // The service replaces an existing job of its name, such as logrotate. Plan
 // returns an error if that unit is a shipped service or a daemon: one with
-// RemainAfterExit or Restart=always, or one that neither is Type=oneshot nor
-// comes with a timer. To replace it anyway, use [UnitFile] and leave Command empty.
+// RemainAfterExit or Restart=always, or one without a timer that starts at boot or is of
+// Type forking, notify or dbus. To replace it anyway, use [UnitFile] and leave Command empty.
 //
 // The task warns if Command has a shell's redirection or pipe, or a format of
 // date(1) with a single "%". Once the service is written, it also warns if the

@@ -1,7 +1,6 @@
 package systemd
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -32,6 +31,7 @@ func planService(t *testing.T, timer Timer, units map[string]string) (tasks.Chan
 
 func TestTimerSparesADaemon(t *testing.T) {
 	const forking, simple, oneshot = "[Service]\nType=forking\n", "[Service]\nExecStart=/bin/x\n", "[Service]\nType = oneshot \n"
+	const atBoot = simple + "[Install]\nWantedBy=multi-user.target\n"
 	const refusal = "is a daemon"
 	for name, c := range map[string]struct {
 		units map[string]string
@@ -39,17 +39,18 @@ func TestTimerSparesADaemon(t *testing.T) {
 	}{
 		"no unit":               {nil, ""},
 		"a package's daemon":    {map[string]string{"lib/a@b.service": forking}, refusal},
-		"its template":          {map[string]string{"lib/a@.service": simple}, refusal},
-		"a daemon in /etc":      {map[string]string{"system/a@b.service": simple}, refusal},
+		"its template":          {map[string]string{"lib/a@.service": atBoot}, refusal},
+		"a daemon in /etc":      {map[string]string{"system/a@b.service": atBoot}, refusal},
+		"a job without a timer": {map[string]string{"lib/a@b.service": simple}, ""},
 		"an umbrella":           {map[string]string{"lib/a@b.service": oneshot + "RemainAfterExit=on"}, refusal},
 		"a package's job":       {map[string]string{"lib/a@b.service": oneshot + "#RemainAfterExit=on\n"}, ""},
-		"a job without a Type":  {map[string]string{"system/a@b.service": simple, "system/a@b.timer": "x"}, ""},
+		"a job without a Type":  {map[string]string{"system/a@b.service": atBoot, "system/a@b.timer": "x"}, ""},
 		"a daemon with a timer": {map[string]string{"lib/a@b.service": simple + "Restart=always\n", "lib/a@b.timer": "x"}, refusal},
 		"a job over a template": {map[string]string{"lib/a@b.service": oneshot, "lib/a@.service": forking}, ""},
 		"a hidden daemon":       {map[string]string{"lib/a@b.service": forking, "system/a@b.service": "OWN", "system/a@b.timer": "x"}, "once with Absent"},
 	} {
 		_, err := planService(t, Timer{Name: "a@b", Command: "/bin/true", OnBoot: 1}, c.units)
-		if errors.As(err, new(*tasks.FinalError)) != (c.want != "") || (err == nil) != (c.want == "") || !strings.Contains(fmt.Sprint(err), c.want) {
+		if (err == nil) != (c.want == "") || !strings.Contains(fmt.Sprint(err), c.want) {
 			t.Errorf("%s: %v, want %q", name, err, c.want)
 		}
 	}

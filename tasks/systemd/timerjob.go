@@ -53,7 +53,7 @@ func (f UnitFile) lookAtJob() (script sh.Script) {
 var (
 	quotedText    = lazyregexp.New(`\\.|"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'`)
 	shellOperator = lazyregexp.New(`\s(\d?>>?|&>|<|\|\|?|&&)(?:[\s/&]|$)`)
-	dateSpecifier = lazyregexp.New(`\bdate\s[^;|)]*?(%[A-Za-z])`)
+	dateSpecifier = lazyregexp.New(`(?:^|[^\w-])date\s[^;|)]*?(%[A-Za-z])`)
 )
 
 // warnOfJob reports what may keep the job from doing its work. None of it is an

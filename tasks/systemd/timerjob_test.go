@@ -20,6 +20,7 @@ func TestTimerWarnsOfAJobThatCannotWork(t *testing.T) {
 		{`/bin/sh -c 'echo "a" > b | c' "a > b" a|b <a@b>`, "", ""},
 		{"/bin/sh -c 'echo $$(date +%Y-%m-%d)'", "", "write %%Y"},
 		{"/bin/sh -c 'echo $$(date +%%F)-%H'", "", ""},
+		{"/bin/echo --date yesterday --host %H", "", ""},
 	} {
 		change, err := planService(t, Timer{Name: "a", Command: c.command, User: c.user, OnBoot: 1}, map[string]string{"system/a.service": "OWN"})
 		if err != nil || (change.Warning == "") != (c.want == "") || !strings.Contains(change.Warning, c.want) {

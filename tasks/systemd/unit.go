@@ -43,9 +43,8 @@ import (
 // path that may exist by then. See systemctl(1) and
 // org.freedesktop.systemd1(5).
 //
-// Started also covers each unit that is PartOf= this one and that it wants, as
-// postgresql wants postgresql@15-main. If such a part has failed, the task starts
-// it, and fails if it does. A stopped or masked part is left alone.
+// With Started, the task warns if a unit has failed that is PartOf= this one and that
+// it wants, as postgresql wants postgresql@15-main. To start that, name it in a task.
 type Unit struct {
 	Name  string // as passed to systemctl; ".service" is optional
 	Mask  Mask
@@ -180,6 +179,9 @@ func (u Unit) Plan(got string) (tasks.Change, error) {
 	if len(now.triggers) > 0 {
 		c.Warning = warning.UnitTriggered.Labelf("unit %s should stay stopped, but %s can start it again: stop that as well", own.Name, strings.Join(now.triggers, " or "))
 	}
+	if len(now.failedParts) > 0 && now.running() {
+		c.Warning = warning.FailedPart.Labelf("unit %s is active, but its part %s has failed: name the part in a task to start it", own.Name, strings.Join(now.failedParts, " and "))
+	}
 	if now.load == "not-found" && c.Empty() && (u.Boot == Disabled || u.State == Stopped) {
 		c.Tentative = "unit " + u.Name + " is not installed; installing it may start it"
 	}
@@ -226,10 +228,8 @@ func (u Unit) planState(c *tasks.Change, now status, watch sh.Script) {
 	case u.State == Started && now.ended:
 		u.planEnded(c)
 	case u.State == Started && !now.running():
-		c.Differ("state", now.state(), "active", sh.Lines(now.onFailedParts("reset-failed"), u.start(now), sh.Subshell(watch), sh.Group(u.startedParts())))
+		c.Differ("state", now.state(), "active", sh.Lines(u.start(now), sh.Subshell(watch)))
 		preview(c, "state", sh.Lines(sh.Group(manual("Start", u.Name)), sh.Group(startable(u.Name))))
-	case u.State == Started && len(now.failedParts) > 0:
-		u.planParts(c, now)
 	case u.State == Stopped && !now.stopped():
 		c.Differ("state", now.state(), "inactive", explained(u.Name, sh.Cmd("systemctl", "stop", u.Name)))
 		preview(c, "state", manual("Stop", u.Name))

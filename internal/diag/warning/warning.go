@@ -40,6 +40,7 @@ const (
 	ExperimentalProvider Name = "experimental-provider"
 	FactCache            Name = "fact-cache"
 	FailedNotifier       Name = "failed-notifier"
+	FailedPart           Name = "failed-part"
 	FenceRace            Name = "fence-race"
 	FencingOff           Name = "fencing-off"
 	FilePermissions      Name = "file-permissions"
@@ -123,7 +124,7 @@ const (
 func Names() []Name {
 	return []Name{
 		AfterVariable, AnsibleDifference, AnsibleVersion, BastionKey, BeyondPlan, BrokenInclude, CAExpiry, ClusterOverride, CorosyncChange, DanglingLink, DatabaseEncoding, DecimalMode,
-		DefaultMode, DefaultStatsPassword, DerivedDefault, DroppedScript, DuplicateKey, ExperimentalProvider, FactCache, FailedNotifier, FenceRace, FencingOff, FilePermissions,
+		DefaultMode, DefaultStatsPassword, DerivedDefault, DroppedScript, DuplicateKey, ExperimentalProvider, FactCache, FailedNotifier, FailedPart, FenceRace, FencingOff, FilePermissions,
 		FirewalldClients, FirewalldConflict, ForeignLink, FormerLogin, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, HAProxySharedPort, HostRecord,
 		IdleNotifier, IgnoredGoRole, IgnoredInventory, IgnoredPlugin, IgnoredSetting, InheritedPaid, InventoryProgram, IrreversibleChange,
 		Leftover, LeftoverHandler, LeftoverKept, LinkDown, LocalFile, LockHeld, MaintenanceMode, MissingHandler, MissingValue, MixedVersions, MoveRolledBack, NameResolution, NoCrashTest,

@@ -8,9 +8,7 @@ echo 'there is no unit nginx.service: install it, or correct the handler' >&2
 exit 1
 fi
 } &&
-{ restarts=
-if [ -n "$ran" ] && [ "$(systemctl show --value -p CanReload nginx)" != yes ]; then
-restarts=yes
+{ if [ -n "$ran" ] && [ "$(systemctl show --value -p CanReload nginx)" != yes ]; then
 [ -z "$ran" ] || ( said=$(systemd-analyze condition '--unit=nginx.service' 2>&1) && exit 0
 unmet=$(printf '%s\n' "$said" | sed -n '/=.* failed\.$/p')
 case $unmet in
@@ -30,20 +28,13 @@ case $s in *[[:cntrl:]]ConsistsOf=*)
 	parts=${rest%%[[:cntrl:]]*}
 	s=${s%%[[:cntrl:]]ConsistsOf=*}${rest#"$parts"} ;;
 esac
-watched= retried=
-[ -z "$parts" ] || pulled=$(systemctl show --value -p Wants,Requires nginx) || exit 2
-for part in $parts; do
-	wanted=
-	for other in $pulled; do [ "$other" != "$part" ] || wanted=yes; done
-	case $part in \"*) eval "part=$part" ;; esac
+watched=
+for listed in $parts; do
+	case $listed in \"*) eval "part=$listed" ;; *) part=$listed ;; esac
 	facts=$(systemctl show -p LoadState,Type,ActiveState,SubState,Result,ActiveEnterTimestampMonotonic -- "$part") || exit 2
 	case $facts in *LoadState=loaded*) ;; *) continue ;; esac
-	if [ -n "$wanted" ] && [ -n "$restarts" ]; then :
-	elif case $facts in *ActiveState=failed*) ;; *Result=success*) false ;; *SubState=auto-restart*) ;; *) false ;; esac && [ -f "$hrun_state/failed-$part" ] && read -r noted <"$hrun_state/failed-$part" && entered=${facts#*ActiveEnterTimestampMonotonic=} && entered=${entered%%[[:cntrl:]]*} && [ "$noted" = "$entered" ]; then retried="$retried $part"
-	else case $facts in *ActiveState=active*|*ActiveState=reloading*) ;; *) continue ;; esac
-	fi
+	case $facts in *ActiveState=active*|*ActiveState=reloading*) ;; *) case $facts in *ActiveState=failed*) ;; *Result=success*) false ;; *SubState=auto-restart*) ;; *) false ;; esac && [ -f "$hrun_state/failed-$part" ] && read -r noted <"$hrun_state/failed-$part" && entered=${facts#*ActiveEnterTimestampMonotonic=} && entered=${entered%%[[:cntrl:]]*} && [ "$noted" = "$entered" ] || continue ;; esac
 	watched="$watched $part"
-	systemctl reset-failed -- "$part" >/dev/null 2>&1 || :
 done
 } &&
 { began=$(date +%s)
@@ -65,8 +56,7 @@ case $shown in *ActiveState=inactive*)
 esac
 fi
 } &&
-{ [ -z "$retried" ] || systemctl start -- $retried 2>/dev/null || :
-n=0 unsure= down=
+{ n=0 unsure= down=
 for part in $watched; do
 	while [ $n -lt 600 ] && job=$(systemctl show --value -p Job -- "$part") && [ -n "$job" ]; do
 		sleep 0.2; n=$((n+1))
@@ -78,7 +68,7 @@ for part in $watched; do
 	facts=$(systemctl show -p LoadState,Type,ActiveState,SubState,Result,ActiveEnterTimestampMonotonic -- "$part") || exit 2
 	if case $facts in *ActiveState=failed*) ;; *Result=success*) false ;; *SubState=auto-restart*) ;; *) false ;; esac; then
 		down=yes
-		printf '%s, which is part of %s, has failed\n' "$part" nginx.service >&2
+		printf '%s, which is part of %s, has failed; repair and start it, or accept that with systemctl reset-failed\n' "$part" nginx.service >&2
 		journalctl --sync >/dev/null 2>&1
 		journalctl -u "$part" -n 20 --no-pager -o cat --since "@$began" >&2
 		mkdir -p "${hrun_state:?}" && entered=${facts#*ActiveEnterTimestampMonotonic=} && entered=${entered%%[[:cntrl:]]*} && echo "$entered" >"$hrun_state/failed-$part"

@@ -20,14 +20,11 @@ inactive|failed) [ "$load" != not-found ] || exit 1; exit 1 ;;
 '') echo "systemctl printed no ActiveState" >&2; exit 2 ;;
 *) exit 1 ;;
 esac
-[ -z "$parts" ] || pulled=$(systemctl show --value -p Wants,Requires corosync) || exit 2
-for part in $parts; do
-	wanted=
-	for other in $pulled; do [ "$other" != "$part" ] || wanted=yes; done
-	case $part in \"*) eval "part=$part" ;; esac
+for listed in $parts; do
+	case $listed in \"*) eval "part=$listed" ;; *) part=$listed ;; esac
 	facts=$(systemctl show -p LoadState,Type,ActiveState,SubState,Result,ActiveEnterTimestampMonotonic -- "$part") || exit 2
 	case $facts in *LoadState=loaded*) ;; *) continue ;; esac
-	if case $facts in *ActiveState=failed*) ;; *Result=success*) false ;; *SubState=auto-restart*) ;; *) false ;; esac && { [ -n "$wanted" ] || { [ -f "$hrun_state/failed-$part" ] && read -r noted <"$hrun_state/failed-$part" && entered=${facts#*ActiveEnterTimestampMonotonic=} && entered=${entered%%[[:cntrl:]]*} && [ "$noted" = "$entered" ]; }; }; then exit 1; fi
+	if case $facts in *ActiveState=failed*) ;; *Result=success*) false ;; *SubState=auto-restart*) ;; *) false ;; esac && [ -f "$hrun_state/failed-$part" ] && read -r noted <"$hrun_state/failed-$part" && entered=${facts#*ActiveEnterTimestampMonotonic=} && entered=${entered%%[[:cntrl:]]*} && [ "$noted" = "$entered" ]; then exit 1; fi
 done
 [ "$boot" = "$owed_boot" ] || exit 0
 [ "$owed_at" != - ] || exit 1

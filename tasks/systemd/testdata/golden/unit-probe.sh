@@ -78,14 +78,13 @@ case $s in *UnitFileState=enabled*FragmentPath=/*|*FragmentPath=/*UnitFileState=
 	for unit in $wants; do linked "$unit.wants"; done
 	for unit in $requires; do linked "$unit.requires"; done ;;
 esac
-[ -z "$parts" ] || pulled=$(systemctl show --value -p Wants,Requires haproxy) || exit 2
-for part in $parts; do
-	wanted=
-	for other in $pulled; do [ "$other" != "$part" ] || wanted=yes; done
-	case $part in \"*) eval "part=$part" ;; esac
+[ -z "$parts" ] || wanted=$(systemctl show --value -p Wants,Requires haproxy) || exit 2
+for listed in $parts; do
+	case $listed in \"*) eval "part=$listed" ;; *) part=$listed ;; esac
 	facts=$(systemctl show -p LoadState,Type,ActiveState,SubState,Result,ActiveEnterTimestampMonotonic -- "$part") || exit 2
 	case $facts in *LoadState=loaded*) ;; *) continue ;; esac
-	if [ -n "$wanted" ] && case $facts in *ActiveState=failed*) ;; *) false ;; esac; then printf 'FailedPart=%s\n' "$part"; fi
+	case $facts in *ActiveState=failed*) ;; *) continue ;; esac
+	for other in $wanted; do [ "$other" != "$listed" ] || { printf 'FailedPart=%s\n' "$part"; break; }; done
 done
 if [ -f "$hrun_state"/ended-haproxy.service ] && read -r by <"$hrun_state"/ended-haproxy.service && read -r run </proc/sys/kernel/random/boot_id && run=$run.$$ && [ "$by" = "$run" ]; then rm "$hrun_state"/ended-haproxy.service && echo Ended=yes; fi
 d=/var/lib/pacemaker
