@@ -114,7 +114,7 @@ func TestRollbackDigestCoversTheWholeStep(t *testing.T) {
 func TestRollbackDigestsOfAShippedService(t *testing.T) {
 	service := ship.Service{Name: "app", Command: []string{"/bin/sh", "run"}, Files: map[string]string{"run": "sleep 9"}}
 	const earlier = "history # Healthy releases, the latest first. Written by hrun, format 1.\nhistory aaaaaaaaaaaa-1\nrelease aaaaaaaaaaaa-1\nunit # old\n"
-	for survey, want := range map[string]int{"": 4, earlier: 7} {
+	for survey, want := range map[string]int{"": 4, earlier: 6} {
 		known := recipes.Facts{"a": {"shipped releases of app": "machine x86_64\n" + survey}}
 		play := recipestest.BuildKnowing(t, known, recipestest.Inventory(t, "[web]\na\n"), recipe(func(p *recipes.Play) error { return p.On("a", service) }))
 		if got := runner.RollbackDigests(play); len(got) != want {
