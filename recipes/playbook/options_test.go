@@ -24,6 +24,7 @@ var commandsOwn = map[string]string{
 	"OnPlanned":     "convert --compare",
 	"TolerantLimit": "ansible-playbook",
 	"AdHoc":         "exec -m",
+	"MasksStore":    "undo, handlers and blame",
 	"RawOutput":     "exec --raw; a program has Selection.Dial",
 }
 
