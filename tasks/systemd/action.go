@@ -143,7 +143,7 @@ if [ "$stale" = yes ]; then systemctl daemon-reload || exit; fi
 func ask(unit string, idle sh.Script) sh.Script {
 	return `boot=$(cat /proc/sys/kernel/random/boot_id) || exit 2
 s=$(` + sh.Cmd("systemctl", "show", "-p", "Id,LoadState,ActiveState,InactiveExitTimestampMonotonic,ConsistsOf", unit) + `) || exit 2
-` + cutParts + `
+` + cutParts() + `
 load= state= began=
 for line in $s; do
 	case $line in

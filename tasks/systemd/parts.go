@@ -8,14 +8,27 @@ import "github.com/hrun-dev/hrun/tasks/sh"
 //
 // hrun never starts a part or resets its failure. It may be a job, or belong to a cluster manager.
 
-// cutParts moves ConsistsOf from the properties in $s to $parts, so that a
-// probe prints only the parts that matter. It must not be the first property.
-const cutParts sh.Script = `parts=
-case $s in *[[:cntrl:]]ConsistsOf=*)
-	rest=${s#*[[:cntrl:]]ConsistsOf=}
-	parts=${rest%%[[:cntrl:]]*}
-	s=${s%%[[:cntrl:]]ConsistsOf=*}${rest#"$parts"} ;;
+// cutProperty moves a property from $s to a variable, so that a probe does not
+// print it. It must not be the first property.
+func cutProperty(name, variable sh.Script) sh.Script {
+	return variable + `=
+case $s in *[[:cntrl:]]` + name + `=*)
+	rest=${s#*[[:cntrl:]]` + name + `=}
+	` + variable + `=${rest%%[[:cntrl:]]*}
+	s=${s%%[[:cntrl:]]` + name + `=*}${rest#"$` + variable + `"} ;;
 esac`
+}
+
+func cutParts() sh.Script { return cutProperty("ConsistsOf", "parts") }
+
+// cutWantedParts is like [cutParts], and keeps only those that the unit wants. Each costs a process later.
+func cutWantedParts() sh.Script {
+	return cutProperty("ConsistsOf", "all_parts") + "\n" + cutProperty("Wants", "wants") + "\n" + cutProperty("Requires", "requires") + `
+parts=
+for listed in $all_parts; do
+	case " $wants $requires " in *" $listed "*) parts="$parts $listed" ;; esac
+done`
+}
 
 // showPart sets $facts to the properties of $part.
 const showPart sh.Script = `facts=$(systemctl show -p LoadState,Type,ActiveState,SubState,Result,ActiveEnterTimestampMonotonic -- "$part") || exit 2`
@@ -45,7 +58,7 @@ const (
 
 // chooseParts sets $watched to the parts that must be up after a handler.
 func chooseParts(unit string) sh.Script {
-	return "s=$(" + sh.Cmd("systemctl", "show", "-p", "Id,ConsistsOf", unit) + ") || exit\n" + cutParts + "\nwatched=\n" +
+	return "s=$(" + sh.Cmd("systemctl", "show", "-p", "Id,ConsistsOf", unit) + ") || exit\n" + cutParts() + "\nwatched=\n" +
 		eachPart(`case $facts in *ActiveState=active*|*ActiveState=reloading*) ;; *) `+takenDown+` || continue ;; esac
 	watched="$watched $part"`)
 }
@@ -79,9 +92,7 @@ done
 // pendingParts exits 1 if a handler has taken down one of $parts.
 func pendingParts() sh.Script { return eachPart(`if ` + takenDown + `; then exit 1; fi`) }
 
-// probeParts prints the failed parts that the unit wants.
-func (u Unit) probeParts() sh.Script {
-	return `[ -z "$parts" ] || wanted=$(` + sh.Cmd("systemctl", "show", "--value", "-p", "Wants,Requires", u.Name) + `) || exit 2
-` + eachPart(`case $facts in *ActiveState=failed*) ;; *) continue ;; esac
-	for other in $wanted; do [ "$other" != "$listed" ] || { printf 'FailedPart=%s\n' "$part"; break; }; done`)
+// failedParts prints those of $parts that have failed.
+func failedParts() sh.Script {
+	return eachPart(`case $facts in *ActiveState=failed*) printf 'FailedPart=%s\n' "$part" ;; esac`)
 }

@@ -13,10 +13,10 @@ const umbrella = `for unit; do :; done
 start() { if [ -e "$ROOT/bad" ]; then echo failed; else echo active; fi >"$ROOT/part"; }
 quoted='"a\\x2db.service"' state=$(cat "$ROOT/part")
 case $* in
-*--value*Wants*) [ ! -e "$ROOT/wanted" ] || printf '%s\n' "other.service $quoted" ;;
 *--value*) ;;
 show*'a\x2db.service') printf '%s\n' LoadState=loaded ActiveState=$state ActiveEnterTimestampMonotonic=5 ;;
-show*) printf '%s\n' Id=all.service Names=all.service "ConsistsOf=$quoted" LoadState=loaded ActiveState=active SubState=exited UnitFileState=static NeedDaemonReload=no ;;
+show*) printf '%s\n' Id=all.service Names=all.service "ConsistsOf=$quoted" LoadState=loaded ActiveState=active SubState=exited UnitFileState=static NeedDaemonReload=no
+	[ ! -e "$ROOT/wanted" ] || printf '%s\n' "Wants=other.service $quoted" ;;
 *restart*) if [ -e "$ROOT/wanted" ] || [ $state = active ]; then start; fi ;;
 esac`
 

@@ -20,7 +20,7 @@ func (u Unit) Probe() sh.Script {
 
 // show returns the start of the command that prints the properties of units.
 func show(triggeredBy bool) sh.Script {
-	list := sh.Script(strings.Join(properties, ",")) + ",FragmentPath,DropInPaths,ConsistsOf"
+	list := sh.Script(strings.Join(properties, ",")) + ",FragmentPath,DropInPaths,ConsistsOf,Wants,Requires"
 	if triggeredBy {
 		list += ",TriggeredBy"
 	}
@@ -40,7 +40,7 @@ func (u Unit) describe(known sh.Script) sh.Script {
 	s := `case $s in *LoadState=not-found*)
 	` + missing + ` ;;
 esac
-` + cutParts + "\n"
+` + cutWantedParts() + "\n"
 	if u.Boot != "" || u.Mask != "" {
 		s += known + "\n" + unitfiles.Correct("systemctl") + "\n"
 	}
@@ -52,7 +52,7 @@ esac
 		s += "\n" + probeLinks
 	}
 	if u.State == Started {
-		s += "\n" + u.probeParts()
+		s += "\n" + failedParts()
 	}
 	if u.State == Started && !u.Stable {
 		s += "\n" + u.probeNote()

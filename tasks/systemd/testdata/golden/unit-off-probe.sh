@@ -1,4 +1,4 @@
-s=$(systemctl show -p Id,Names,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload,FragmentPath,DropInPaths,ConsistsOf,TriggeredBy haproxy) && [ -n "$s" ] || {
+s=$(systemctl show -p Id,Names,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload,FragmentPath,DropInPaths,ConsistsOf,Wants,Requires,TriggeredBy haproxy) && [ -n "$s" ] || {
 	rc=$?
 	[ ! -d /run/systemd/system ] || exit $rc
 	if [ -d /run/openrc ]; then init=OpenRC; else read -r init </proc/1/comm; fi
@@ -11,14 +11,30 @@ case $s in *LoadState=not-found*)
 	for dir in $dirs; do set -- "$@" "$dir"/*.service; done
 	owner=$(grep -slE '^Alias=(.*[[:space:]])?haproxy\.service([[:space:]]|$)' "$@")
 	[ -z "$owner" ] || owner=$(printf '%s\n' "$owner" | grep -v '@\.' | head -n 1)
-	[ -z "$owner" ] || s=$(systemctl show -p Id,Names,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload,FragmentPath,DropInPaths,ConsistsOf,TriggeredBy "${owner##*/}") || exit ;;
+	[ -z "$owner" ] || s=$(systemctl show -p Id,Names,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload,FragmentPath,DropInPaths,ConsistsOf,Wants,Requires,TriggeredBy "${owner##*/}") || exit ;;
 esac
-parts=
+all_parts=
 case $s in *[[:cntrl:]]ConsistsOf=*)
 	rest=${s#*[[:cntrl:]]ConsistsOf=}
-	parts=${rest%%[[:cntrl:]]*}
-	s=${s%%[[:cntrl:]]ConsistsOf=*}${rest#"$parts"} ;;
+	all_parts=${rest%%[[:cntrl:]]*}
+	s=${s%%[[:cntrl:]]ConsistsOf=*}${rest#"$all_parts"} ;;
 esac
+wants=
+case $s in *[[:cntrl:]]Wants=*)
+	rest=${s#*[[:cntrl:]]Wants=}
+	wants=${rest%%[[:cntrl:]]*}
+	s=${s%%[[:cntrl:]]Wants=*}${rest#"$wants"} ;;
+esac
+requires=
+case $s in *[[:cntrl:]]Requires=*)
+	rest=${s#*[[:cntrl:]]Requires=}
+	requires=${rest%%[[:cntrl:]]*}
+	s=${s%%[[:cntrl:]]Requires=*}${rest#"$requires"} ;;
+esac
+parts=
+for listed in $all_parts; do
+	case " $wants $requires " in *" $listed "*) parts="$parts $listed" ;; esac
+done
 on_disk=
 case $s in *UnitFileState=generated*|*UnitFileState=transient*) ;; *UnitFileState=[a-z]*)
 	set -f; IFS='

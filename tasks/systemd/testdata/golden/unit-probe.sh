@@ -1,4 +1,4 @@
-s=$(systemctl show -p Id,Names,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload,FragmentPath,DropInPaths,ConsistsOf haproxy) && [ -n "$s" ] || {
+s=$(systemctl show -p Id,Names,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload,FragmentPath,DropInPaths,ConsistsOf,Wants,Requires haproxy) && [ -n "$s" ] || {
 	rc=$?
 	[ ! -d /run/systemd/system ] || exit $rc
 	if [ -d /run/openrc ]; then init=OpenRC; else read -r init </proc/1/comm; fi
@@ -11,15 +11,31 @@ case $s in *LoadState=not-found*)
 	for dir in $dirs; do set -- "$@" "$dir"/*.service; done
 	owner=$(grep -slE '^Alias=(.*[[:space:]])?haproxy\.service([[:space:]]|$)' "$@")
 	[ -z "$owner" ] || owner=$(printf '%s\n' "$owner" | grep -v '@\.' | head -n 1)
-	[ -z "$owner" ] || s=$(systemctl show -p Id,Names,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload,FragmentPath,DropInPaths,ConsistsOf "${owner##*/}") || exit
+	[ -z "$owner" ] || s=$(systemctl show -p Id,Names,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload,FragmentPath,DropInPaths,ConsistsOf,Wants,Requires "${owner##*/}") || exit
 	case $s in *LoadState=not-found*) ls $dirs 2>/dev/null | grep '\.service$' ;; esac ;;
 esac
-parts=
+all_parts=
 case $s in *[[:cntrl:]]ConsistsOf=*)
 	rest=${s#*[[:cntrl:]]ConsistsOf=}
-	parts=${rest%%[[:cntrl:]]*}
-	s=${s%%[[:cntrl:]]ConsistsOf=*}${rest#"$parts"} ;;
+	all_parts=${rest%%[[:cntrl:]]*}
+	s=${s%%[[:cntrl:]]ConsistsOf=*}${rest#"$all_parts"} ;;
 esac
+wants=
+case $s in *[[:cntrl:]]Wants=*)
+	rest=${s#*[[:cntrl:]]Wants=}
+	wants=${rest%%[[:cntrl:]]*}
+	s=${s%%[[:cntrl:]]Wants=*}${rest#"$wants"} ;;
+esac
+requires=
+case $s in *[[:cntrl:]]Requires=*)
+	rest=${s#*[[:cntrl:]]Requires=}
+	requires=${rest%%[[:cntrl:]]*}
+	s=${s%%[[:cntrl:]]Requires=*}${rest#"$requires"} ;;
+esac
+parts=
+for listed in $all_parts; do
+	case " $wants $requires " in *" $listed "*) parts="$parts $listed" ;; esac
+done
 on_disk=
 case $s in *UnitFileState=generated*|*UnitFileState=transient*) ;; *UnitFileState=[a-z]*)
 	set -f; IFS='
@@ -78,13 +94,11 @@ case $s in *UnitFileState=enabled*FragmentPath=/*|*FragmentPath=/*UnitFileState=
 	for unit in $wants; do linked "$unit.wants"; done
 	for unit in $requires; do linked "$unit.requires"; done ;;
 esac
-[ -z "$parts" ] || wanted=$(systemctl show --value -p Wants,Requires haproxy) || exit 2
 for listed in $parts; do
 	case $listed in \"*) eval "part=$listed" ;; *) part=$listed ;; esac
 	facts=$(systemctl show -p LoadState,Type,ActiveState,SubState,Result,ActiveEnterTimestampMonotonic -- "$part") || exit 2
 	case $facts in *LoadState=loaded*) ;; *) continue ;; esac
-	case $facts in *ActiveState=failed*) ;; *) continue ;; esac
-	for other in $wanted; do [ "$other" != "$listed" ] || { printf 'FailedPart=%s\n' "$part"; break; }; done
+	case $facts in *ActiveState=failed*) printf 'FailedPart=%s\n' "$part" ;; esac
 done
 if [ -f "$hrun_state"/ended-haproxy.service ] && read -r by <"$hrun_state"/ended-haproxy.service && read -r run </proc/sys/kernel/random/boot_id && run=$run.$$ && [ "$by" = "$run" ]; then rm "$hrun_state"/ended-haproxy.service && echo Ended=yes; fi
 d=/var/lib/pacemaker
