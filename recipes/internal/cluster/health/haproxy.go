@@ -24,7 +24,8 @@ exit 1`,
 }
 
 // namesakes matches the command lines of processes that are named haproxy but serve nobody: the
-// resource agent, a check of a configuration, and the agent's request to the stats socket.
+// resource agent, a check of a configuration, and the agent's request to the stats socket. A child of the
+// agent has its name until it starts another program, so read the name again after the command line.
 const namesakes = `/resource[.]d/| -c | /dev/stdin `
 
 // Follows checks that haproxy runs on the node with the VIP and nowhere else. It
@@ -36,7 +37,7 @@ func Follows(address netip.Addr) Look {
 runs=no
 for dir in /proc/[0-9]*; do
 	{ read -r comm <"$dir/comm"; } 2>/dev/null && [ "$comm" = haproxy ] || continue
-	if tr '\0' ' ' 2>/dev/null <"$dir/cmdline" | grep -qvE '` + namesakes + `'; then runs=yes; break; fi
+	if tr '\0' ' ' 2>/dev/null <"$dir/cmdline" | grep -qvE '` + namesakes + `' && grep -qsx haproxy "$dir/comm"; then runs=yes; break; fi
 done
 case $runs,$shown in
 yes,?*) echo "both are on this node" ;;

@@ -84,6 +84,8 @@ if (!$haproxy) {
 		next if (<$comm> // "") ne "haproxy\n";
 		open my $cmdline, "<", "$_/cmdline" or next;
 		my $command = (<$cmdline> // "") =~ tr/\0/ /r;
+		open $comm, "<", "$_/comm" or next;
+		next if (<$comm> // "") ne "haproxy\n";
 		die "haproxy runs, but its runtime API does not answer at $path: $why; if a second haproxy has replaced that socket, only a restart restores it\n" if $command && $command !~ m{` + namesakes + `};
 	}
 	print "away\n";

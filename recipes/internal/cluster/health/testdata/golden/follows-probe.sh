@@ -3,7 +3,7 @@ said=$(
 runs=no
 for dir in /proc/[0-9]*; do
 	{ read -r comm <"$dir/comm"; } 2>/dev/null && [ "$comm" = haproxy ] || continue
-	if tr '\0' ' ' 2>/dev/null <"$dir/cmdline" | grep -qvE '/resource[.]d/| -c | /dev/stdin '; then runs=yes; break; fi
+	if tr '\0' ' ' 2>/dev/null <"$dir/cmdline" | grep -qvE '/resource[.]d/| -c | /dev/stdin ' && grep -qsx haproxy "$dir/comm"; then runs=yes; break; fi
 done
 case $runs,$shown in
 yes,?*) echo "both are on this node" ;;
