@@ -55,8 +55,9 @@ func (s Statement) Secrets() []sh.Secret { return []sh.Secret{s.Login.Password} 
 const unfinished = "unfinished "
 
 // locateMarker names the marker after the task, not its SQL, so that it outlasts a correction.
+// The directory has the version of the format.
 func (s Statement) locateMarker() sh.Script {
-	return sh.Script(fmt.Sprintf(`marker="$hrun_state"/postgresql/unfinished-%.8x`+"\n", sha256.Sum256([]byte(s.String()))))
+	return sh.Script(fmt.Sprintf(`marker="$hrun_state"/postgresql-1/unfinished-%.8x`+"\n", sha256.Sum256([]byte(s.String()))))
 }
 
 func (s Statement) condition() sh.Script { return s.Login.in(s.Database).probe("(" + s.Unless + "\n)") }

@@ -49,9 +49,9 @@ const partDown sh.Script = `case $facts in *ActiveState=failed*) ;; *Result=succ
 
 // A handler leaves a note for each part that it has taken down, and stays pending
 // until that is up again. The note has the time of the part's last start, so it
-// does not apply to a later failure.
+// does not apply to a later failure. Its name has the version of the format.
 const (
-	partNote  sh.Script = `"$hrun_state/failed-$part"`
+	partNote  sh.Script = `"$hrun_state/failed-part-1-$part"`
 	lastStart sh.Script = `entered=${facts#*ActiveEnterTimestampMonotonic=} && entered=${entered%%[[:cntrl:]]*}`
 	takenDown sh.Script = partDown + ` && [ -f ` + partNote + ` ] && read -r noted <` + partNote + ` && ` + lastStart + ` && [ "$noted" = "$entered" ]`
 )

@@ -33,7 +33,7 @@ for listed in $parts; do
 	case $listed in \"*) eval "part=$listed" ;; *) part=$listed ;; esac
 	facts=$(systemctl show -p LoadState,Type,ActiveState,SubState,Result,ActiveEnterTimestampMonotonic -- "$part") || exit 2
 	case $facts in *LoadState=loaded*) ;; *) continue ;; esac
-	case $facts in *ActiveState=active*|*ActiveState=reloading*) ;; *) case $facts in *ActiveState=failed*) ;; *Result=success*) false ;; *SubState=auto-restart*) ;; *) false ;; esac && [ -f "$hrun_state/failed-$part" ] && read -r noted <"$hrun_state/failed-$part" && entered=${facts#*ActiveEnterTimestampMonotonic=} && entered=${entered%%[[:cntrl:]]*} && [ "$noted" = "$entered" ] || continue ;; esac
+	case $facts in *ActiveState=active*|*ActiveState=reloading*) ;; *) case $facts in *ActiveState=failed*) ;; *Result=success*) false ;; *SubState=auto-restart*) ;; *) false ;; esac && [ -f "$hrun_state/failed-part-1-$part" ] && read -r noted <"$hrun_state/failed-part-1-$part" && entered=${facts#*ActiveEnterTimestampMonotonic=} && entered=${entered%%[[:cntrl:]]*} && [ "$noted" = "$entered" ] || continue ;; esac
 	watched="$watched $part"
 done
 } &&
@@ -71,8 +71,8 @@ for part in $watched; do
 		printf '%s, which is part of %s, has failed; repair and start it, or accept that with systemctl reset-failed\n' "$part" corosync.service >&2
 		journalctl --sync >/dev/null 2>&1
 		journalctl -u "$part" -n 20 --no-pager -o cat --since "@$began" >&2
-		mkdir -p "${hrun_state:?}" && entered=${facts#*ActiveEnterTimestampMonotonic=} && entered=${entered%%[[:cntrl:]]*} && echo "$entered" >"$hrun_state/failed-$part"
-	elif [ -f "$hrun_state/failed-$part" ]; then rm "$hrun_state/failed-$part"
+		mkdir -p "${hrun_state:?}" && entered=${facts#*ActiveEnterTimestampMonotonic=} && entered=${entered%%[[:cntrl:]]*} && echo "$entered" >"$hrun_state/failed-part-1-$part"
+	elif [ -f "$hrun_state/failed-part-1-$part" ]; then rm "$hrun_state/failed-part-1-$part"
 	fi
 done
 [ -z "$down" ]
