@@ -249,7 +249,7 @@ func (e declinedError) Unwrap() error { return e.error }
 
 // Hint implements [tasks.Hinter].
 func (declinedError) Hint() string {
-	return "the earlier changes stay; to make the remaining ones, run it again and consent"
+	return "to make the remaining changes, run it again and consent"
 }
 
 // mayAddWork reports whether t is a fact or a result that the check could not get, and that

@@ -20,7 +20,8 @@ type Result struct {
 	Hosts    map[string]HostResult // by inventory name
 	Warnings []string
 
-	// Incomplete says that the run has an error that belongs to no host, as when it was canceled.
+	// Incomplete says that an error that belongs to no host, such as a deadline, has ended the run early.
+	// It may be false if Hosts is empty.
 	Incomplete bool
 }
 

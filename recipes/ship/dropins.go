@@ -15,7 +15,7 @@ import (
 // a fact, so that it sees what earlier tasks write or repair.
 //
 // It asks systemd-analyze, which reads the files as they are now. The running systemd may need a reload first,
-// and that is a change, for which a rolling update would drain the host. The process is no evidence either:
+// and that is a change, for which a rolling update would drain the host. Nor does it look at the process:
 // a wrapper may change its variables, and wrong values would have done their harm by then.
 type dropIns struct {
 	Service   string

@@ -58,7 +58,7 @@ func (r rollout) add(h *recipes.Host, installation []tasks.Task) {
 	switch {
 	case len(r.found.healthy) == 0:
 		h.Try(r.testAndActivate).Rollback(r.withdraw)
-	case isLatest: // it has been healthy here, so an older release is no remedy
+	case isLatest: // it has been healthy here, so an older release would not help
 		if r.found.otherProcess && !r.found.unfinished { // no file will change
 			h.Task(command.Run{Name: "replace the process of another release of " + r.Name, Script: "true"}).Notify(r.restart(h))
 		}
