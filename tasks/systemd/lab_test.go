@@ -95,6 +95,16 @@ func (b box) testParts(t *testing.T) {
 	b.passes(t, set("extra", "good"))
 	b.wantState(t, "db@extra", "inactive")
 	b.wantState(t, "db@old", "failed")
+
+	// A part that cannot start for its dependency is inactive rather than failed.
+	b.Sh("box", `cd /lib/systemd/system && mkdir db@main.service.d &&
+printf '[Unit]\nRequires=disk.service\nAfter=disk.service\n' >db@main.service.d/disk.conf &&
+printf '[Service]\nType=oneshot\nExecStart=/bin/grep -q good /etc/db-disk\n' >disk.service && systemctl daemon-reload`)
+	b.fails(t, set("disk", "bad"), "db@main")
+	b.wantState(t, "db@main", "inactive")
+	b.fails(t, set("disk", "bad"), "db@main")
+	b.passes(t, set("disk", "good"))
+	b.wantState(t, "db@main", "active")
 }
 
 func (b box) testTimers(t *testing.T) {

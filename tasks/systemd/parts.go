@@ -44,16 +44,20 @@ func eachPart(body sh.Script) sh.Script {
 done`
 }
 
-// partDown tests $facts for a part that has failed, even if systemd keeps restarting it.
-const partDown sh.Script = `case $facts in *ActiveState=failed*) ;; *Result=success*) false ;; *SubState=auto-restart*) ;; *) false ;; esac`
+// partDown tests $facts for a part that has stopped or failed, even if systemd keeps restarting it. It sets
+// $outage to the time of the part's last start, with a prefix if it has not failed.
+const partDown sh.Script = `{
+		outage=${facts#*ActiveEnterTimestampMonotonic=}
+		outage=${outage%%[[:cntrl:]]*}
+		case $facts in *ActiveState=failed*) ;; *ActiveState=inactive*) outage="stopped $outage" ;; *Result=success*) false ;; *SubState=auto-restart*) ;; *) false ;; esac
+	}`
 
-// A handler leaves a note for each part that it has taken down, and stays pending
-// until that is up again. The note has the time of the part's last start, so it
-// does not apply to a later failure. Its name has the version of the format.
+// A handler leaves a note for each part that it has taken down, and stays pending until that is up again.
+// The note has the $outage, so it ends with systemctl reset-failed, and does not apply to a later failure.
+// Its name has the version of the format.
 const (
 	partNote  sh.Script = `"$hrun_state/failed-part-1-$part"`
-	lastStart sh.Script = `entered=${facts#*ActiveEnterTimestampMonotonic=} && entered=${entered%%[[:cntrl:]]*}`
-	takenDown sh.Script = partDown + ` && [ -f ` + partNote + ` ] && read -r noted <` + partNote + ` && ` + lastStart + ` && [ "$noted" = "$entered" ]`
+	takenDown sh.Script = partDown + ` && [ -f ` + partNote + ` ] && read -r noted <` + partNote + ` && [ "$noted" = "$outage" ]`
 )
 
 // chooseParts sets $watched to the parts that must be up after a handler.
@@ -79,10 +83,14 @@ for part in $watched; do
 	` + showPart + `
 	if ` + partDown + `; then
 		down=yes
-		printf '%s, which is part of %s, has failed; repair and start it, or accept that with systemctl reset-failed\n' "$part" ` + sh.Word(full(unit)) + ` >&2
+		case $outage in
+		stopped*) problem="has stopped; start it, or accept that by removing "` + partNote + ` ;;
+		*) problem='has failed; repair and start it, or accept that with systemctl reset-failed' ;;
+		esac
+		printf '%s, which is part of %s, %s\n' "$part" ` + sh.Word(full(unit)) + ` "$problem" >&2
 		journalctl --sync >/dev/null 2>&1
 		journalctl -u "$part" -n 20 --no-pager -o cat --since "@$began" >&2
-		mkdir -p "${hrun_state:?}" && ` + lastStart + ` && echo "$entered" >` + partNote + `
+		mkdir -p "${hrun_state:?}" && echo "$outage" >` + partNote + `
 	elif [ -f ` + partNote + ` ]; then rm ` + partNote + `
 	fi
 done

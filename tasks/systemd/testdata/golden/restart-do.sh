@@ -33,7 +33,11 @@ for listed in $parts; do
 	case $listed in \"*) eval "part=$listed" ;; *) part=$listed ;; esac
 	facts=$(systemctl show -p LoadState,Type,ActiveState,SubState,Result,ActiveEnterTimestampMonotonic -- "$part") || exit 2
 	case $facts in *LoadState=loaded*) ;; *) continue ;; esac
-	case $facts in *ActiveState=active*|*ActiveState=reloading*) ;; *) case $facts in *ActiveState=failed*) ;; *Result=success*) false ;; *SubState=auto-restart*) ;; *) false ;; esac && [ -f "$hrun_state/failed-part-1-$part" ] && read -r noted <"$hrun_state/failed-part-1-$part" && entered=${facts#*ActiveEnterTimestampMonotonic=} && entered=${entered%%[[:cntrl:]]*} && [ "$noted" = "$entered" ] || continue ;; esac
+	case $facts in *ActiveState=active*|*ActiveState=reloading*) ;; *) {
+		outage=${facts#*ActiveEnterTimestampMonotonic=}
+		outage=${outage%%[[:cntrl:]]*}
+		case $facts in *ActiveState=failed*) ;; *ActiveState=inactive*) outage="stopped $outage" ;; *Result=success*) false ;; *SubState=auto-restart*) ;; *) false ;; esac
+	} && [ -f "$hrun_state/failed-part-1-$part" ] && read -r noted <"$hrun_state/failed-part-1-$part" && [ "$noted" = "$outage" ] || continue ;; esac
 	watched="$watched $part"
 done
 } &&
@@ -66,12 +70,20 @@ done
 [ -z "$unsure" ] || sleep 1
 for part in $watched; do
 	facts=$(systemctl show -p LoadState,Type,ActiveState,SubState,Result,ActiveEnterTimestampMonotonic -- "$part") || exit 2
-	if case $facts in *ActiveState=failed*) ;; *Result=success*) false ;; *SubState=auto-restart*) ;; *) false ;; esac; then
+	if {
+		outage=${facts#*ActiveEnterTimestampMonotonic=}
+		outage=${outage%%[[:cntrl:]]*}
+		case $facts in *ActiveState=failed*) ;; *ActiveState=inactive*) outage="stopped $outage" ;; *Result=success*) false ;; *SubState=auto-restart*) ;; *) false ;; esac
+	}; then
 		down=yes
-		printf '%s, which is part of %s, has failed; repair and start it, or accept that with systemctl reset-failed\n' "$part" corosync.service >&2
+		case $outage in
+		stopped*) problem="has stopped; start it, or accept that by removing ""$hrun_state/failed-part-1-$part" ;;
+		*) problem='has failed; repair and start it, or accept that with systemctl reset-failed' ;;
+		esac
+		printf '%s, which is part of %s, %s\n' "$part" corosync.service "$problem" >&2
 		journalctl --sync >/dev/null 2>&1
 		journalctl -u "$part" -n 20 --no-pager -o cat --since "@$began" >&2
-		mkdir -p "${hrun_state:?}" && entered=${facts#*ActiveEnterTimestampMonotonic=} && entered=${entered%%[[:cntrl:]]*} && echo "$entered" >"$hrun_state/failed-part-1-$part"
+		mkdir -p "${hrun_state:?}" && echo "$outage" >"$hrun_state/failed-part-1-$part"
 	elif [ -f "$hrun_state/failed-part-1-$part" ]; then rm "$hrun_state/failed-part-1-$part"
 	fi
 done

@@ -24,7 +24,11 @@ for listed in $parts; do
 	case $listed in \"*) eval "part=$listed" ;; *) part=$listed ;; esac
 	facts=$(systemctl show -p LoadState,Type,ActiveState,SubState,Result,ActiveEnterTimestampMonotonic -- "$part") || exit 2
 	case $facts in *LoadState=loaded*) ;; *) continue ;; esac
-	if case $facts in *ActiveState=failed*) ;; *Result=success*) false ;; *SubState=auto-restart*) ;; *) false ;; esac && [ -f "$hrun_state/failed-part-1-$part" ] && read -r noted <"$hrun_state/failed-part-1-$part" && entered=${facts#*ActiveEnterTimestampMonotonic=} && entered=${entered%%[[:cntrl:]]*} && [ "$noted" = "$entered" ]; then exit 1; fi
+	if {
+		outage=${facts#*ActiveEnterTimestampMonotonic=}
+		outage=${outage%%[[:cntrl:]]*}
+		case $facts in *ActiveState=failed*) ;; *ActiveState=inactive*) outage="stopped $outage" ;; *Result=success*) false ;; *SubState=auto-restart*) ;; *) false ;; esac
+	} && [ -f "$hrun_state/failed-part-1-$part" ] && read -r noted <"$hrun_state/failed-part-1-$part" && [ "$noted" = "$outage" ]; then exit 1; fi
 done
 [ "$boot" = "$owed_boot" ] || exit 0
 [ "$owed_at" != - ] || exit 1
