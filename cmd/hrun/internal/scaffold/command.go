@@ -93,7 +93,7 @@ func newModule(ctx context.Context, in *invocation.Invocation, dir, clone string
 		return m, err
 	}
 	if m.Clone != "" && clone == "" {
-		_ = in.Note("this build of hrun cannot be downloaded, so go.mod points to its clone, %s. On another machine, the module needs a clone at that relative path; go.mod says how to use a published version instead", m.Clone)
+		_ = in.Note("this build of hrun cannot be downloaded, so go.mod points to its clone at %q. On another machine, the module needs a clone at that relative path; go.mod says how to use a published version instead", m.Clone)
 	}
 	return m, nil
 }
