@@ -2,12 +2,10 @@ package postgresql
 
 import (
 	"cmp"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -18,6 +16,7 @@ import (
 // Each statement commits on its own, so put BEGIN and COMMIT around those that belong together.
 // SQL that stops halfway leaves a marker on the host. If Unless is then true, the task fails until
 // you have finished or undone the work. If it is false, all of the SQL runs again.
+// If the host has no room for that marker, the task fails before it runs such SQL.
 type Statement struct {
 	Name     string // says what it ensures, such as "extension pg_trgm"
 	Database string // empty means that of the login
@@ -53,12 +52,6 @@ func (s Statement) Secrets() []sh.Secret { return []sh.Secret{s.Login.Password} 
 
 // unfinished precedes the path of a marker that exists.
 const unfinished = "unfinished "
-
-// locateMarker names the marker after the task, not its SQL, so that it outlasts a correction.
-// The directory has the version of the format.
-func (s Statement) locateMarker() sh.Script {
-	return sh.Script(fmt.Sprintf(`marker="$hrun_state"/postgresql-1/unfinished-%.8x`+"\n", sha256.Sum256([]byte(s.String()))))
-}
 
 func (s Statement) condition() sh.Script { return s.Login.in(s.Database).probe("(" + s.Unless + "\n)") }
 
@@ -97,13 +90,9 @@ func (s Statement) run() sh.Script {
 	if isAtomic(s.SQL) {
 		return s.locateMarker() + apply + `exit "$status"`
 	}
-	return s.locateMarker() + `if { [ -n "$hrun_state" ] && mkdir -p "${marker%/*}" && true >"$marker"; } 2>/dev/null; then
-	` + atomicwrite.Sync + ` "$marker" "${marker%/*}" "$hrun_state" 2>/dev/null || :
-fi
-` + apply + `if [ "$status" = 3 ]; then
+	return s.locateMarker() + writeMarker + apply + `if [ "$status" = 3 ]; then
 	case $` + sh.Subshell(s.condition()) + ` in *'` + marker + `false'* | *'` + marker + `null'*) rm -f "$marker"; exit 3 ;; esac
 fi
-[ -e "$marker" ] || echo "a part of the SQL may have taken effect; the next run cannot tell, because $marker cannot be written" >&2
 exit "$status"`
 }
 

@@ -2,6 +2,7 @@ package postgresql
 
 import (
 	"fmt"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -92,12 +93,24 @@ func TestStatement(t *testing.T) {
 		h.InSync(s)
 	})
 
-	t.Run("no place for a marker", func(t *testing.T) {
+	t.Run("no state directory", func(t *testing.T) {
 		h, s := start(t, create+"SELECT nosuch")
+		s.Name += " in " + h.Root // the marker is outside the test's directory
 		c, _ := h.Plan(s)
-		if r := h.Run("hrun_state=/dev/null\n" + c.Script()); !strings.Contains(r.Stderr, "the next run cannot tell") {
-			t.Errorf("the error is %q", r.Stderr)
+		h.Run("hrun_state=/dev/null\n" + c.Script())
+		_, path, _ := strings.Cut(fmt.Sprint(h.Refuses(s, "did not finish")), " and remove ")
+		h.Prints(sh.Cmd("rm", path)+" && { "+sh.Cmd("rmdir", filepath.Dir(path), filepath.Dir(filepath.Dir(path)))+" 2>/dev/null || :; }", "")
+		h.InSync(s)
+	})
+
+	t.Run("no room for a marker", func(t *testing.T) {
+		h, s := start(t, create+"SELECT 1")
+		c, _ := h.Plan(s)
+		r := h.Run("mkdir() { return 1; }\n" + c.Script())
+		if r.Status == 0 || !strings.Contains(r.Stderr, "the SQL has not run") {
+			t.Errorf("got %+v", r)
 		}
+		h.Changes(s, "pending -> done")
 	})
 
 	t.Run("succeeds without access to the state directory", func(t *testing.T) {

@@ -105,11 +105,11 @@ const marking = `_m() { printf '\n%s %s\n' "$_N" "$1"; printf '\n%s %s\n' "$_N" 
 func (o Options) StateDirectory() sh.Script {
 	switch {
 	case o.State != "":
-		return ownDirectory + "hrun_state=" + sh.Word(o.State) + findSpare
+		return runas.OwnDirectory + "hrun_state=" + sh.Word(o.State) + findSpare
 	case o.OneShot:
-		return ownDirectory + "hrun_state=\n" + runas.DefaultState + oneShotState + findSpare
+		return runas.OwnDirectory + "hrun_state=\n" + runas.DefaultState + oneShotState + findSpare
 	}
-	return ownDirectory + "hrun_state=\n" + runas.DefaultState + homeless + findSpare
+	return runas.OwnDirectory + "hrun_state=\n" + runas.DefaultState + homeless + findSpare
 }
 
 // homeless gives a private directory to a user who cannot write to HOME, such as nobody. A directory

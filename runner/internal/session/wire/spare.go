@@ -31,19 +31,9 @@ func reasonIn(stderr string) string {
 
 const spareParents = "/run /tmp /dev/shm"
 
-// ownDirectory defines _own, which succeeds for a directory that only the user can write to. It is for
-// those in sticky directories, such as /tmp. Between two tests of the shell, another user could swap a
-// directory for a link to one of ours, so the type and the owner have to come from one call of ls.
-const ownDirectory = `_own() {
-  [ -d "$1" ] && [ -O "$1" ] || return
-  set -- $(LC_ALL=C ls -ldn "$1")
-  case ${1-} in d????-??-*) [ "$3" = "$(id -u)" ] ;; *) return 1 ;; esac
-}
-`
-
 // findSpare sets _disk to the state directory, and hrun_state to the spare one if that is in use. It
 // defines _spared, which succeeds if there is a spare directory, and sets _spare to it. The name is hidden,
-// since a play that frees space may remove /tmp/*. It needs [ownDirectory].
+// since a play that frees space may remove /tmp/*. It needs [runas.OwnDirectory].
 const findSpare = `
 _disk=$hrun_state _s=$hrun_state/ _sparename=.hrun
 while [ -n "$_s" ]; do _sparename=$_sparename+${_s%%/*} _s=${_s#*/}; done
