@@ -23,7 +23,7 @@ import (
 // recipe's own tasks always run in the recipe's account, whichever one a flow before them has left.
 
 // BeginStage has the hosts of a recipe's stage connect as it expects. No host may be at work.
-func (f *Fleet) BeginStage(hosts []*recipes.Host) {
+func (f *Fleet) BeginStage(name string, hosts []*recipes.Host) {
 	f.staged = make(map[string]bool, len(hosts))
 	for _, in := range hosts {
 		if h := f.Lookup(in.Name); h != nil {
@@ -31,6 +31,7 @@ func (f *Fleet) BeginStage(hosts []*recipes.Host) {
 			play := program.PlayOf(in)
 			f.filtered = f.filtered || play != nil && play.Filtered()
 			h.restoreLogin(in.Host)
+			h.recallResults(name)
 		}
 	}
 }

@@ -38,7 +38,7 @@ func TestFlowMayWorkInSeveralAccounts(t *testing.T) {
 		work: steps{inSync("a")},
 		run: func(w *world) {
 			w.stage()
-			w.fleet.BeginStage([]*recipes.Host{{Host: account("web1", true)}})
+			w.fleet.BeginStage("", []*recipes.Host{{Host: account("web1", true)}})
 			w.stage()
 		},
 		trips:   "probe a | root: probe a",
@@ -92,7 +92,7 @@ func TestFlowMayWorkInSeveralAccounts(t *testing.T) {
 		})},
 		run: func(w *world) {
 			w.stage()
-			w.fleet.BeginStage([]*recipes.Host{{Host: account("web1", false)}})
+			w.fleet.BeginStage("", []*recipes.Host{{Host: account("web1", false)}})
 			w.expect("user", w.host("web1").Login().Connection.User, "")
 		},
 	}, {
@@ -105,7 +105,7 @@ func TestFlowMayWorkInSeveralAccounts(t *testing.T) {
 		work: steps{module(inSync("a"))},
 		run: func(w *world) {
 			w.stage()
-			w.fleet.BeginStage([]*recipes.Host{{Host: account("web1", true)}})
+			w.fleet.BeginStage("", []*recipes.Host{{Host: account("web1", true)}})
 			w.stage()
 		},
 		trips:   "probe a | root: probe a",
@@ -115,9 +115,9 @@ func TestFlowMayWorkInSeveralAccounts(t *testing.T) {
 		work: steps{inSync("d", delegatedTo("lb"))},
 		run: func(w *world) {
 			w.host("lb")
-			w.fleet.BeginStage([]*recipes.Host{{Host: account("lb", true)}})
+			w.fleet.BeginStage("", []*recipes.Host{{Host: account("lb", true)}})
 			w.stage()
-			w.fleet.BeginStage(nil)
+			w.fleet.BeginStage("", nil)
 			w.stage()
 		},
 		trips:   "lb: root: probe d | lb: probe d",

@@ -87,19 +87,43 @@ func (h *Host) RecallFact(n recipes.Need, answer string) {
 
 // notePremise follows the probe of a task whose result a later build may use.
 func (it *item) notePremise() {
-	h := it.host
-	_, reads := innermost(it.task).(command.Read)
-	if !reads || !it.resultUsed || !h.fleet.keepsResults || h.fleet.cfg.Check || it.seen == nil || !it.probesHere() {
+	if it.isPremise() && it.seen != nil && it.probesHere() {
+		it.host.addPremise(it.premise(it.host, it.seen.Stdout, it.seen.Err))
+	}
+}
+
+// recallResults takes those that an earlier worker has read in a stage that now begins. No host may be at work.
+func (h *Host) recallResults(stage string) {
+	if !h.recovered() {
 		return
 	}
-	h.addPremise(premise{
+	for _, it := range h.items {
+		if !it.restored || it.stage != stage || it.result.Skipped || !it.isPremise() {
+			continue
+		}
+		readOn := h
+		if it.step.On != nil {
+			readOn = h.fleet.Host(*it.step.On)
+		}
+		readOn.premises = append(readOn.premises, it.premise(readOn, it.result.Stdout, it.result.Err))
+	}
+}
+
+func (it *item) isPremise() bool {
+	f := it.host.fleet
+	_, reads := innermost(it.task).(command.Read)
+	return reads && it.resultUsed && f.keepsResults && !f.cfg.Check
+}
+
+func (it *item) premise(readOn *Host, answer string, err error) premise {
+	return premise{
 		source:  premiseSource{item: it},
 		title:   it.step.Title,
 		script:  session.Script{Purpose: session.Query, Body: it.task.Probe(), User: it.step.User, Timeout: it.timeout()},
-		account: new(h.inventory),
-		answer:  it.seen.Stdout,
-		failed:  it.seen.Err != nil,
-	})
+		account: new(readOn.inventory),
+		answer:  answer,
+		failed:  err != nil,
+	}
 }
 
 func (h *Host) viewLock() session.LockView {

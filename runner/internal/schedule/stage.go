@@ -32,7 +32,7 @@ type stage struct {
 
 func (st *stage) run(ctx context.Context) {
 	if st.late == nil {
-		st.fleet.BeginStage(st.spec.Hosts)
+		st.fleet.BeginStage(st.spec.Name, st.spec.Hosts)
 	}
 	before := st.differences()
 	hosts := st.workers()

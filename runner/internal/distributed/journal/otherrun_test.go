@@ -7,18 +7,45 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// addingBob reads the members of b1 without its lock, calls meanwhile once, and adds bob to them.
-func (l *lab) addingBob(meanwhile func()) setup {
+// reading gets the output of a script on a host, without its lock.
+type reading func(*recipes.Play, inventory.Host, sh.Script) (output string, known bool)
+
+func asFact(p *recipes.Play, host inventory.Host, script sh.Script) (string, bool) {
+	return p.Fact(host, "members", script)
+}
+
+func asResult(p *recipes.Play, host inventory.Host, script sh.Script) (string, bool) {
+	var read recipes.Step
+	p.Stage("read", []inventory.Host{host}, role(func(h *recipes.Host) {
+		read = h.Task(command.Read{Name: "members", Script: script})
+	})).SetReadOnly(true)
+	result, known := p.Result(read)
+	return result.Stdout, known
+}
+
+// asDelegatedResult has b2 ask the host.
+func asDelegatedResult(p *recipes.Play, host inventory.Host, script sh.Script) (string, bool) {
+	var read recipes.Step
+	p.Stage("read", p.Inventory.Hosts()[3:], role(func(h *recipes.Host) {
+		read = h.Task(command.Read{Name: "members", Script: script}).On(host)
+	})).SetReadOnly(true)
+	result, known := p.Result(read)
+	return result.Stdout, known
+}
+
+// addingBob reads the members of b1, calls meanwhile once, and adds bob to them.
+func (l *lab) addingBob(read reading, meanwhile func()) setup {
 	l.write("root", "b1", "members")
 	meanwhile = sync.OnceFunc(meanwhile)
 	return stages(func(p *recipes.Play) {
-		members, known := p.Fact(l.hosts[1], "members", sh.Cmd("cat", l.path("b1", "members")))
+		members, known := read(p, l.hosts[1], sh.Cmd("cat", l.path("b1", "members")))
 		if known {
 			meanwhile()
 			p.Stage("add", l.hosts[:2], role(func(h *recipes.Host) { h.Do(word{l.path(h.Name, "members"), members + "+bob"}) }))
@@ -35,12 +62,18 @@ func (l *lab) addingAlice(then sh.Script) setup {
 	})
 }
 
-// The worker of b1 may die at any page, and its successor then has the fact from the journal.
-func TestAWorkerRefusesAFactThatAnotherRunHasChanged(t *testing.T) {
+func TestAWorkerRefusesAValueThatAnotherRunHasChanged(t *testing.T) {
 	t.Parallel()
-	for last := -1; last < 6; last++ {
+	t.Run("fact", func(t *testing.T) { testOldValueIsRefused(t, asFact) })
+	t.Run("result", func(t *testing.T) { testOldValueIsRefused(t, asResult) })
+	t.Run("delegated", func(t *testing.T) { testOldValueIsRefused(t, asDelegatedResult) })
+}
+
+// The worker of b1 may die at any page, and its successor then has the value from the journal.
+func testOldValueIsRefused(t *testing.T, read reading) {
+	for last := -1; last < 12; last++ {
 		l := newLab(t)
-		s := l.addingBob(func() { l.run(t.Context(), l.addingAlice("true")) })
+		s := l.addingBob(read, func() { l.run(t.Context(), l.addingAlice("true")) })
 		e := l.engine(s)
 		var died atomic.Bool
 		e.Dies = func(queue string, page int) bool { return queue == "b" && page == last && !died.Swap(true) }
@@ -54,13 +87,29 @@ func TestAWorkerRefusesAFactThatAnotherRunHasChanged(t *testing.T) {
 	}
 }
 
+// The run's own change of a value that it has read is no reason to refuse.
+func TestATakeoverKeepsAResultThatNoOtherRunHasChanged(t *testing.T) {
+	t.Parallel()
+	for last := range 12 {
+		l := newLab(t)
+		s := l.addingBob(asResult, func() {})
+		e := l.engine(s)
+		var died atomic.Bool
+		e.Dies = func(queue string, page int) bool { return queue == "b" && page == last && !died.Swap(true) }
+		got := l.run(e.Client(t.Context()), s)
+		if got.Status != 0 || strings.Join(l.words("b1", "members"), "") != "root+bob" {
+			t.Errorf("page %d: got %+v, with %v", last, got, l.files())
+		}
+	}
+}
+
 func TestWorkersStopIfAFactHasChangedWhileTheyWaited(t *testing.T) {
 	t.Parallel()
 	l := newLab(t)
 	hold := "touch " + sh.Word(l.path("started")) + "; until [ -e " + sh.Word(l.path("go")) + " ]; do sleep 0.01; done"
 	var other sync.WaitGroup
 	defer other.Wait()
-	s := l.addingBob(func() {
+	s := l.addingBob(asFact, func() {
 		other.Go(func() { l.run(t.Context(), l.addingAlice(hold)) })
 		l.await("started")
 	})
