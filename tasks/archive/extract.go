@@ -146,14 +146,23 @@ done`
 }
 
 // room prepares the new directory for the kept paths, so that failures happen
-// before the old one is touched.
+// before the old one is touched. A parent that the archive lacks keeps its owner
+// and mode.
 func (x Extracted) room() sh.Script {
 	if len(x.Keep) == 0 {
 		return ""
 	}
 	return sh.Subshell(lines + `umask 022
 ` + x.each(`[ -e "../$n/$k" ] || [ -L "../$n/$k" ] || continue
-	mkdir -p "$(dirname "./$n/$k")" && rm -rf "./$n/$k" || exit`))
+	parent= rest=$k
+	while [ "$rest" != "${rest#*/}" ]; do
+		parent=$parent/${rest%%/*} rest=${rest#*/}
+		[ ! -d "./$n$parent" ] || continue
+		mkdir "./$n$parent" && was=$(stat -c '%u:%g %a' "../$n$parent") || exit
+		[ "$(stat -c %u:%g "./$n$parent")" = "${was% *}" ] || chown "${was% *}" "./$n$parent" || [ "$(id -u)" != 0 ] || exit
+		chmod g-s "./$n$parent" && chmod "${was#* }" "./$n$parent" && chmod u+rwx "./$n$parent" || exit
+	done
+	rm -rf "./$n/$k" || exit`))
 }
 
 // keep moves the kept paths out of the old directory, and back on failure.

@@ -51,7 +51,7 @@ type Extracted struct {
 
 	// Keep lists paths relative to Into that are managed separately, such as
 	// configuration or data. They are not compared, and are moved to the new
-	// directory.
+	// directory. Their parents keep their owner and mode, unless the archive has them.
 	Keep []string
 
 	Force bool // replace the directory even if that deletes files not from the archive

@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/archive"
 	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
@@ -235,6 +236,27 @@ func TestOthersAndKept(t *testing.T) {
 			t.Error(err)
 		}
 		alone(t, h, "a.tgz", "app")
+	})
+}
+
+func TestParentsOfKeptPaths(t *testing.T) {
+	testenv.NeedRoot(t)
+	each(t, func(t *testing.T, h *taskstest.Host) {
+		x := archive.Extracted{Source: h.Root + "/a.tgz", Into: h.Root + "/app", Strip: 1, Keep: []string{"var/my db/a", "var/my db/b", "bin/own"}}
+		put(t, x.Source, tarball(t, "gzip", release("1")...))
+		applied(t, h, x)
+		in := sh.Cmd("cd", x.Into) + " && "
+		err := h.Run(in + `mkdir -p 'var/my db' && touch 'var/my db/a' 'var/my db/b' bin/own &&
+chown 1:2 var && chown 3:4 'var/my db' bin && chmod 2750 var && chmod 700 'var/my db' bin`).Err()
+		if err != nil {
+			t.Fatal(err)
+		}
+		put(t, x.Source, tarball(t, "gzip", release("2")...))
+		applied(t, h, x)
+		got := h.Run(in + `stat -c '%u:%g %a' var 'var/my db' bin`).Stdout
+		if got != "1:2 2750\n3:4 700\n0:0 755\n" {
+			t.Errorf("got %q", got)
+		}
 	})
 }
 
