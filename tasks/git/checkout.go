@@ -25,13 +25,16 @@ import (
 // branch or tag is resolved on every run, and counts as a change if it has
 // moved.
 //
-// The first checkout is staged next to the directory and appears atomically;
-// later updates happen in place. Unless Force is set, modified tracked files
-// cause a [DirtyError], and so do commits that were made in the directory if no
-// branch or tag leads to them. Untracked and ignored files are left alone: if
-// the new version would overwrite one, the task fails and git names it. The same
-// applies to submodules if Submodules is set; those that the new version lacks
-// lose their tracked files.
+// The first checkout is staged next to the directory and appears atomically. An
+// empty directory keeps its mode, and its group unless its owner changes. Later
+// updates happen in place, and the next run finishes an interrupted one, except
+// within a submodule.
+//
+// Unless Force is set, modified tracked files cause a [DirtyError], and so do
+// commits that were made in the directory if no branch or tag leads to them.
+// Untracked and ignored files are left alone: if the new version would overwrite
+// one, the task fails and git names it. The same applies to submodules if
+// Submodules is set; those that the new version lacks lose their tracked files.
 //
 // Path may be a trusted symbolic link to a directory; see package file.
 //
@@ -54,7 +57,7 @@ type Checkout struct {
 	User string
 
 	Force      bool          // discard changes to tracked files, and local commits
-	Depth      int           // number of commits to fetch; 0 means all
+	Depth      int           // number of commits to fetch; 0 means all, but a shallow clone stays shallow
 	Submodules bool          // also check out submodules, recursively
 	Within     time.Duration // fetch timeout, in whole seconds; 0 means 10 minutes; at most 24 hours
 }
@@ -225,6 +228,9 @@ func (c Checkout) Plan(got string) (change tasks.Change, err error) {
 	}
 	if s.untagged {
 		change.Differ("tag", "not fetched", c.Version, update)
+	}
+	if s.halfDone {
+		change.Differ("update", "interrupted", "finished", update)
 	}
 	if len(s.dirty) > 0 {
 		change.Differ("files", strings.Join(s.dirty, ", "), "as in the commit", update)

@@ -143,6 +143,24 @@ func TestForceLeavesWhatIsInPlaceOfAFile(t *testing.T) {
 	})
 }
 
+func TestEmptyDirectoryKeepsItsModeAndGroup(t *testing.T) {
+	testenv.NeedRoot(t)
+	each(t, func(t *testing.T, h *taskstest.Host, c git.Checkout, _, _ string) {
+		for owner, want := range map[string]string{"0:4": "2750 0:4\n644 0:4\n", "1:4": "2750 0:0\n644 0:0\n"} {
+			path := sh.Word(c.Path)
+			err := h.Run("rm -rf " + path + " && mkdir " + path + " && chown " + sh.Word(owner) + " " + path + " && chmod 2750 " + path).Err()
+			if err != nil {
+				t.Fatal(err)
+			}
+			applied(t, h, c, 1)
+			got := h.Run("stat -c '%a %u:%g' " + path + " " + path + "/f").Stdout
+			if got != want {
+				t.Errorf("from %s: got %q, want %q", owner, got, want)
+			}
+		}
+	})
+}
+
 // A file system of its own is filled where it is mounted.
 func TestIntoAMountPoint(t *testing.T) {
 	each(t, func(t *testing.T, h *taskstest.Host, c git.Checkout, _, _ string) {

@@ -12,31 +12,49 @@ import (
 
 // clone stages the repository next to the path. The user owns it from the start
 // and must be able to reach it, but others are kept out until it is complete. A
-// mount point cannot be replaced, so it is filled in place.
+// mount point cannot be replaced, so it is filled in place. So is a directory
+// whose group a new one could not get.
 func (c Checkout) clone(ref, commit string) sh.Script {
 	owner, own := sh.Script(""), sh.Script("")
 	if c.User != "" {
 		chown := "chown " + hosttask.LoginOwner(c.User)
 		owner = chown + ` "./$n" && chmod 711 .`
-		own = safelink.In(c.Path, chown+" .")
+		own = safelink.In(c.Path, sh.Group(`[ "$(stat -c %u .)" = "$(`+sh.Cmd("id", "-u", "--", c.User)+`)" ] || `+chown+" ."))
 	}
 	return "fill() " + c.as(`umask 022
 cd "$work" && g init -q . || exit
 `+c.setOrigin()+` || exit
 `+c.fetch(ref, commit)) + `
-if ` + atomicwrite.MountedAt(c.Path) + `; then
+if ` + atomicwrite.MountedAt(c.Path) + ` || ` + inOtherGroup(c.Path) + `; then
 ` + sh.Lines(own, "work="+sh.Word(c.Path), `export work`, `fill`) + `
 else
 ` + atomicwrite.Directory(c.Path, `{ [ ! -d "./$n~" ] || rmdir "./$n~"; }`,
 		`mkdir "./$n"`,
 		owner,
+		inherit,
 		`work=$PWD/$n`,
 		`export work`,
 		`fill`,
-		`chmod 755 "./$n"`,
+		`chmod "$mode" "./$n"`,
 	) + `
 fi`
 }
+
+// inOtherGroup tests whether the current user is not root, and owns a directory without being in its group.
+func inOtherGroup(dir string) sh.Script {
+	d := sh.Word(dir)
+	return `{ [ -O ` + d + ` ] && [ "$(id -u)" != 0 ] && case " $(id -G) " in *" $(stat -c %g ` + d + `) "*) false ;; esac; }`
+}
+
+// inherit sets $mode to that of the empty directory, if there is one. If its owner stays, so does its group,
+// which the files get through a set-group-ID bit.
+const inherit = `if [ -d "../$n" ] && [ ! -L "../$n" ]; then
+	mode=$(stat -c %a "../$n") && was=$(stat -c %u:%g "../$n") &&
+	{ [ "${was%:*}" != "$(stat -c %u "./$n")" ] || chgrp "${was#*:}" "./$n"; } &&
+	{ [ ! -g "../$n" ] || chmod g+s "./$n"; }
+else
+	mode=755
+fi`
 
 func (c Checkout) setOrigin() sh.Script {
 	address := sh.Word(c.URL)
@@ -83,7 +101,7 @@ func (c Checkout) fetch(ref, commit string) sh.Script {
 	return `umask 022
 ` + get + fetched + ` || exit
 ` + have + ` || { echo ` + sh.Word("commit "+commit+" is not in the repository, or no longer at "+c.Version) + ` >&2; exit 1; }
-` + discard + checkout + sh.Word(commit) + submodules
+` + takeBack + discard + marked(commit, checkout+sh.Word(commit)) + submodules
 }
 
 // retire defines "retire COMMIT", which removes the tracked files of the

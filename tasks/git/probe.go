@@ -39,10 +39,10 @@ func inRepository(p string) sh.Script {
 }
 
 // Probe prints the type of Path, the commit of the branch or tag, the current
-// commit, and whether the origin matches URL. It lists up to ten each of
-// modified files, untracked files that block restoring them, local commits that
-// an update would leave behind, and submodules that differ. Those of submodules
-// are included.
+// commit, whether the origin matches URL, and whether an update was
+// interrupted. It lists up to ten each of modified files, untracked files that
+// block restoring them, local commits that an update would leave behind, and
+// submodules that differ. Those of submodules are included.
 func (c Checkout) Probe() sh.Script {
 	remote, tag := "r="+sh.Word(c.Version)+"\n", sh.Script("")
 	if !c.pinned() {
@@ -64,7 +64,7 @@ fi
 case $r in *"$h"*) ;; *) ` + localCommits("") + ` ;; esac`
 	if c.Force {
 		obstacles = `
-[ -z "$l" ] || g ls-files --killed | head -n 10 | sed 's/^/obstacle /'`
+[ -z "$l" ] || g -c core.quotePath=false ls-files --killed | unreached | head -n 10 | sed 's/^/obstacle /'`
 	}
 	submodules := sh.Script("")
 	if c.Submodules {
@@ -89,7 +89,7 @@ echo repository
 if [ "$(g config --get remote.origin.url)" = `+sh.Word(c.URL)+` ]; then echo 'origin same'; else echo 'origin other'; fi
 if h=$(g rev-parse --verify -q HEAD); then echo "head $h"; else exit 0; fi
 l=$(g status --porcelain --untracked-files=no --ignore-submodules=all) || exit
-[ -z "$l" ] || printf '%s\n' "$l" | head -n 10 | sed 's/^/dirty /'`+obstacles+tag+submodules),
+`+findHalfDone+`[ -z "$l" ] || printf '%s\n' "$l" | head -n 10 | sed 's/^/dirty /'`+obstacles+tag+submodules),
 	)
 }
 
@@ -140,6 +140,7 @@ type state struct {
 	origin     bool              // the origin matches URL
 	head       string            // empty before the first commit
 	untagged   bool              // Version is a tag that the repository lacks, or has elsewhere
+	halfDone   bool              // an update was interrupted
 	local      []string          // commits that an update would leave behind
 	dirty      []string
 	obstacles  []string // files that git does not track, in place of dirty ones
@@ -182,6 +183,8 @@ func (c Checkout) parse(got string) (state, error) {
 			s.origin = value == "same"
 		case word == "head":
 			s.head = value
+		case line == "interrupted":
+			s.halfDone = true
 		case line == "untagged":
 			s.untagged = true
 		case word == "local":

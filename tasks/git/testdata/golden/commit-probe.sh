@@ -117,8 +117,52 @@ echo repository
 if [ "$(g config --get remote.origin.url)" = git@example.org:app.git ]; then echo '\''origin same'\''; else echo '\''origin other'\''; fi
 if h=$(g rev-parse --verify -q HEAD); then echo "head $h"; else exit 0; fi
 l=$(g status --porcelain --untracked-files=no --ignore-submodules=all) || exit
+unreached() { cat; }
+if [ -f .git/hrun-checkout-1 ]; then
+	base=HEAD
+	list() { g -c core.quotePath=false "$@"; }
+edited() { list diff --name-status --no-renames --ignore-submodules=all "$base" --; }
+on_index() (
+	temporary=$(mktemp -d) || exit
+	trap '\''rm -rf "$temporary"'\'' EXIT
+	export GIT_INDEX_FILE="$temporary/index"
+	g read-tree "$1" && eval "$2"
+)
+cut_off() {
+	[ -f "$file" ] && [ ! -L "$file" ] && size=$(wc -c <"$file") && [ $((size % 1024)) = 0 ] &&
+	g cat-file blob "$1" 2>/dev/null | head -c $size | cmp -s - "$file"
+}
+half_done() (
+	read -r to <.git/hrun-checkout-1 && g cat-file -e "$to^{commit}" 2>/dev/null || exit 0
+	old=$(edited) && new=$(on_index "$to" '\''g update-index -q --refresh && list diff-files --name-status'\'') &&
+	changes=$(list diff-tree -r --ignore-submodules=all "$base" "$to") || exit
+	printf '\''%s\n'\'' "$old" next "$new" next "$changes" | awk -F '\''\t'\'' '\''
+		$0 == "next" { part++ }
+		NF < 2 { next }
+		part == 0 { old[$2] = $1; next }
+		part == 1 { new[$2] = $1; next }
+		{ split($1, change, " "); path = $2 }
+		path in old && old[path] == "D" { print "0 " change[3] "\t" path; next }
+		change[5] != "D" && !(path in new) { print change[2] " " change[4] "\t" path; next }
+		path in old || change[5] == "A" && new[path] == "M" { print "other " change[3] " " change[4] "\t" path }'\'' |
+	while IFS='\''	'\'' read -r entry file; do
+		set -- $entry
+		if [ $1 != other ]; then printf '\''%s\t%s\n'\'' "$entry" "$file"
+		elif file=./$file && { cut_off $2 || cut_off $3; }; then printf '\''cut %s\t%s\n'\'' $2 "${file#./}"
+		fi
+	done
+)
+reached=$(half_done) || exit
+	if [ -n "$reached" ]; then
+		echo interrupted
+		unreached() {
+			{ printf '\''%s\n'\'' "$reached" '\'''\''; cat; } | awk -F '\''\t'\'' '\''!NF { rest = 1; next } !rest { reached[$NF] = 1 } !($NF in reached)'\''
+		}
+		l=$(edited) && l=$(printf '\''%s\n'\'' "$l" | unreached | tr '\''\t'\'' '\'' '\'') || exit
+	fi
+fi
 [ -z "$l" ] || printf '\''%s\n'\'' "$l" | head -n 10 | sed '\''s/^/dirty /'\''
-[ -z "$l" ] || g ls-files --killed | head -n 10 | sed '\''s/^/obstacle /'\''
+[ -z "$l" ] || g -c core.quotePath=false ls-files --killed | unreached | head -n 10 | sed '\''s/^/obstacle /'\''
 l=$(g submodule status --recursive) || exit
 printf '\''%s\n'\'' "$l" | sed -n '\''s/^[-+U]//p'\'' | head -n 10 | sed '\''s/^/submodule /'\''
 l=$(g submodule -q foreach --recursive '\''l=$(git status --porcelain --untracked-files=no --ignore-submodules=all) || exit
