@@ -24,3 +24,16 @@ func RebuildOf[P any](b Build) Rebuild[P] {
 	r, _ := b.Simulation.Rebuild.(Rebuild[P])
 	return r
 }
+
+// FactSampler is a task that says how its host's work changes a fact that the play was built from. A
+// simulation then builds the play again for the next run.
+type FactSampler interface{ SampleFact() FactSample }
+
+// FactSample is what the probe of a fact prints in the course of a run.
+type FactSample struct {
+	Name string
+
+	// After has the output once a task of the host has succeeded, by its title. An empty one is
+	// unknown, so no run can follow one that ends there.
+	After map[string]string
+}

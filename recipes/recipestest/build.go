@@ -49,16 +49,9 @@ func BuildKnowing(t testing.TB, known recipes.Facts, inv *inventory.Inventory, r
 	secrets := Secrets()
 	var build program.Rebuild[*recipes.Play]
 	build = func(results map[string]map[string]string) (*recipes.Play, error) {
-		all := recipes.Facts{}
-		for _, facts := range []recipes.Facts{known, results} {
-			for host, byName := range facts {
-				for name, printed := range byName {
-					all.Add(host, name, printed)
-				}
-			}
-		}
+		all := merged(known, results)
 		ctx := program.WithBuild(context.Background(), func(b *program.Build) {
-			b.Simulation = program.Simulation{Active: true, Facts: known, Rebuild: build}
+			b.Simulation = program.Simulation{Active: true, Facts: all, Rebuild: build}
 			b.AuditsParameters = true
 		})
 		play, err := recipes.BuildContext(ctx, all, inv, secrets, rs...)
@@ -80,4 +73,17 @@ func BuildKnowing(t testing.TB, known recipes.Facts, inv *inventory.Inventory, r
 		}
 	}
 	return play
+}
+
+// merged returns the facts of both. The newer ones win.
+func merged(older, newer recipes.Facts) recipes.Facts {
+	all := recipes.Facts{}
+	for _, facts := range []recipes.Facts{older, newer} {
+		for host, byName := range facts {
+			for name, printed := range byName {
+				all.Add(host, name, printed)
+			}
+		}
+	}
+	return all
 }

@@ -33,6 +33,9 @@ func (w *World) Check() string {
 // The test fails if a task needs an account or a path that only a later task creates, unless a
 // new system has that, or an earlier package, script or service may have made it. If your hosts
 // have it from the start, pass the later task's "after" sample to [World.Prints].
+//
+// A host keeps the releases of a ship.Service for the next run. If it has failed during a new
+// release, and has not returned to an earlier one, a further Apply or Check fails the test.
 func (w *World) Apply() string {
 	w.t.Helper()
 	h := &hosts{world: w, memory: w.memory}
@@ -42,6 +45,7 @@ func (w *World) Apply() string {
 		w.t.Fatal(err)
 	}
 	w.endFailures(text)
+	w.facts.follow(h.turns)
 	w.undoConflicts(h.undone.hosts)
 	w.cured = w.cured || len(h.differed.hosts) > 0
 	for _, s := range w.play.Stages {
@@ -97,6 +101,7 @@ func (w *World) keepRemovalsInSync(secondRun map[string][]program.Undone, unfini
 
 func (w *World) run(h *hosts) string {
 	w.t.Helper()
+	w.refresh()
 	h.story.heldBack = map[string]bool{}
 	ctx := context.Background()
 	if w.rebuild != nil {

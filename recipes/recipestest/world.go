@@ -46,6 +46,7 @@ type World struct {
 	unplaced map[[2]string]string // what probes print whose tasks have not been added yet
 
 	order order
+	facts sampledFacts
 
 	memory
 	then  map[[2]string][]func()
@@ -66,7 +67,7 @@ const (
 func Simulate(t testing.TB, play *recipes.Play) *World {
 	t.Helper()
 	w := &World{
-		t: t, order: newOrder(), memory: newMemory(), matched: map[[2]string]bool{},
+		t: t, order: newOrder(), facts: newSampledFacts(), memory: newMemory(), matched: map[[2]string]bool{},
 		handlers: map[string][]program.Marker{}, dynamic: map[string]bool{}, interpreted: map[string]bool{},
 		outputs: map[[2]string]string{}, unplaced: map[[2]string]string{}, creators: map[string][]string{},
 		then: map[[2]string][]func(){}, fails: map[[2]string]failures{}, lived: map[string]bool{}, made: map[string]bool{},
@@ -106,7 +107,7 @@ func (w *World) extend(results map[string]map[string]string) (*recipes.Play, err
 		w.begun = true
 		return w.play, nil
 	}
-	play, err := w.rebuild(results)
+	play, err := w.rebuild(merged(w.facts.printed, results))
 	if err == nil && !w.whole {
 		w.adopt(play)
 	}
@@ -118,6 +119,9 @@ func (w *World) add(host string, s *program.Step, undoes bool) {
 	w.dynamic[host] = w.dynamic[host] || s.Kind == program.After
 	if s.On != nil {
 		w.order.addHost(*s.On)
+	}
+	if sampler, ok := s.Task.(program.FactSampler); ok {
+		w.facts.add(host, sampler.SampleFact())
 	}
 	if s.Marker != nil {
 		w.addHandler(host, *s.Marker)
@@ -144,7 +148,8 @@ func (w *World) addHandler(host string, m program.Marker) {
 
 // SimulateAfter returns simulated hosts to which an earlier play has been applied,
 // to show the effect of changing a recipe or its parameters. Tasks of the two plays
-// are matched by name.
+// are matched by name. The earlier release of a ship.Service is the healthy one, to
+// which a host rolls back.
 func SimulateAfter(t testing.TB, earlier, play *recipes.Play) *World {
 	t.Helper()
 	before, w := Simulate(t, earlier), Simulate(t, play)
@@ -163,6 +168,9 @@ func SimulateAfter(t testing.TB, earlier, play *recipes.Play) *World {
 			w.made[h.Name] = true
 		}
 	}
+	w.facts.printed = before.facts.leftBy(earlier)
+	w.facts.stale = before.facts.stale
+	w.refresh()
 	w.earlier = earlier
 	w.inherit()
 	return w
@@ -187,7 +195,7 @@ func (w *World) inherit() {
 			}
 		}
 	}
-	if w.rebuild != nil {
+	if w.rebuild != nil || len(w.facts.samples) > 0 {
 		for key := range w.work() {
 			w.matched[key] = true
 		}

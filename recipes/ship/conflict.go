@@ -42,13 +42,15 @@ fi
 `
 }
 
+// place is a service on a host.
+type place struct {
+	play          *recipes.Play // a recipe is built for each set of parameters
+	host, service string
+}
+
 // claimName fails if the play gives the host another release of the same name, since each run
 // would replace one with the other.
 func (s Service) claimName(play *recipes.Play, host, release string) error {
-	type place struct {
-		play          *recipes.Play // a recipe is built for each set of parameters
-		host, service string
-	}
 	wanted := release + "\n" + s.secrets().Reveal()
 	first := program.PerBuild(play.Context(), place{play, host, s.Name}, func() string { return wanted })
 	if first != wanted {

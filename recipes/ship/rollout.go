@@ -28,7 +28,11 @@ type rollout struct {
 func (r rollout) add(h *recipes.Host, installation []tasks.Task) {
 	history := r.found.historyWith(r.to.name, r.Keep)
 	guard := r.guard(history)
-	h.Task(guard)
+	if isSimulated(h) {
+		h.Task(r.sampled(h, guard, history))
+	} else {
+		h.Task(guard)
+	}
 	if !r.found.unfinished { // a failure here would leave an unchecked release running
 		r.testDropIns(h, append(r.dropInWriters(h.Work), h.Work[len(h.Work)-1]))
 	}
@@ -54,11 +58,10 @@ func (r rollout) add(h *recipes.Host, installation []tasks.Task) {
 	}
 	r.flushOthers(h)
 
-	isLatest := len(r.found.healthy) > 0 && r.found.healthy[0].name == r.to.name
 	switch {
 	case len(r.found.healthy) == 0:
 		h.Try(r.testAndActivate).Rollback(r.withdraw)
-	case isLatest: // it has been healthy here, so an older release would not help
+	case r.isLatest(): // it has been healthy here, so an older release would not help
 		if r.found.otherProcess && !r.found.unfinished { // no file will change
 			h.Task(command.Run{Name: "replace the process of another release of " + r.Name, Script: "true"}).Notify(r.restart(h))
 		}
@@ -73,16 +76,24 @@ func (r rollout) add(h *recipes.Host, installation []tasks.Task) {
 	if r.Release == "" {
 		h.Task(r.saveHealth(r.to.name))
 	}
-	h.Task(file.Content{Path: r.historyFile(), Body: historyText(history), Mode: 0o644, Owner: root})
+	h.Task(r.saveHistory(history))
 	for _, name := range r.found.present {
 		if !slices.Contains(history, name) {
 			h.Task(file.Absent{Path: r.dir(name), Recursive: true})
 		}
 	}
-	if isLatest && r.found.unfinished { // the unchecked release had to be replaced first
+	if r.isLatest() && r.found.unfinished { // the unchecked release had to be replaced first
 		h.Task(r.dropIns())
 	}
 	r.testLaterWork(h)
+}
+
+func (r rollout) isLatest() bool {
+	return len(r.found.healthy) > 0 && r.found.healthy[0].name == r.to.name
+}
+
+func (s Service) saveHistory(names []string) tasks.Task {
+	return file.Content{Path: s.historyFile(), Body: historyText(names), Mode: 0o644, Owner: root}
 }
 
 // ifLeftOut says what a filter means for the work of an earlier run, if it leaves out a task of the service.
@@ -115,11 +126,21 @@ func (r rollout) restart(h *recipes.Host) *recipes.Handler {
 }
 
 func (r rollout) switchTo(h *recipes.Host, to release) {
-	h.Task(systemd.UnitFile{Name: r.unitName(), Body: to.unit}).Notify(r.restart(h))
+	install, start := r.unitTasks(h, to)
+	h.Task(install).Notify(r.restart(h))
 	h.Task(file.Link{Path: r.currentLink(), Target: "releases/" + to.name + filesDir}).Notify(r.restart(h))
 	h.Task(r.enable()) // on its own, so that a crash is left to the wait, which shows the log
 	h.Flush()
-	h.Task(systemd.Unit{Name: r.unitName(), State: systemd.Started})
+	h.Task(start)
+}
+
+func (r rollout) unitTasks(h *recipes.Host, to release) (install, start tasks.Task) {
+	unit := systemd.UnitFile{Name: r.unitName(), Body: to.unit}
+	started := systemd.Unit{Name: r.unitName(), State: systemd.Started}
+	if isSimulated(h) {
+		return sampledUnitFile{unit}, sampledStart{started}
+	}
+	return unit, started
 }
 
 func (r rollout) testAndActivate(h *recipes.Host) error {

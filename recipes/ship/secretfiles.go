@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
@@ -32,7 +31,7 @@ func (r rollout) concealSecretFiles(h *recipes.Host) {
 			tagSets = append(tagSets, w.Tags())
 		}
 	}
-	if len(patterns) == 0 || program.BuildOf(program.PlayOf(h).Context()).Simulation.Active { // a simulated host has no files
+	if len(patterns) == 0 || isSimulated(h) { // a simulated host has no files
 		return
 	}
 	slices.Sort(patterns)

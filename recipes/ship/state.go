@@ -39,7 +39,7 @@ const historyHeader = "# Healthy releases, the latest first. Written by hrun, fo
 
 func historyText(names []string) string { return historyHeader + strings.Join(names, "\n") + "\n" }
 
-// survey returns the state, if it is known yet. A simulated or listed host is a new one.
+// survey returns the state, if it is known yet. A listed host is a new one, and so is a simulated one at first.
 func (s Service) survey(ctx context.Context, h *recipes.Host) (found state, known bool) {
 	fact := facts.Fact[state]{Name: shipfact.Name(s.Name), Probe: s.probe(), Parse: s.parse}
 	build := program.BuildOf(ctx)
@@ -107,8 +107,11 @@ func (s Service) hasSecrets() sh.Script {
 	if len(s.SecretEnvironment) == 0 {
 		return "true"
 	}
-	sum := fmt.Sprintf("%x  -", sha256.Sum256([]byte(s.secrets().Reveal())))
-	return sh.Group(`[ -f "$d` + secretsFile + `" ] && [ "$(sha256sum <"$d` + secretsFile + `")" = ` + sh.Word(sum) + ` ]`)
+	return sh.Group(`[ -f "$d` + secretsFile + `" ] && [ "$(sha256sum <"$d` + secretsFile + `")" = ` + sh.Word(s.secretsSum()+"  -") + ` ]`)
+}
+
+func (s Service) secretsSum() string {
+	return fmt.Sprintf("%x", sha256.Sum256([]byte(s.secrets().Reveal())))
 }
 
 func (s Service) parse(printed string) (found state, err error) {
@@ -141,7 +144,9 @@ func (s Service) parse(printed string) (found state, err error) {
 				found.present = append(found.present, name)
 			}
 		case "same":
-			found.sameSecrets = append(found.sameSecrets, name)
+			if value == "" || value == s.secretsSum() { // only a simulated host prints the sum
+				found.sameSecrets = append(found.sameSecrets, name)
+			}
 		case "secrets":
 			if len(s.SecretEnvironment) == 0 || !slices.Contains(found.sameSecrets, name) {
 				found.otherSecrets = true
