@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
-	"github.com/hrun-dev/hrun/tasks"
 )
 
 const (
@@ -41,6 +40,14 @@ func (g grants) on(target string) (privileges []string) {
 }
 
 func (g grants) list(target string) string { return strings.Join(g.on(target), ", ") }
+
+// includes reports whether a privilege is among these, by its name or as a part of ALL.
+func (g grants) includes(one grant) bool {
+	return g[one] || g[grant{one.on, all}] && one.privilege != grantOption
+}
+
+// bare returns names as messages show them.
+func bare(names string) string { return strings.ReplaceAll(names, "`", "") }
 
 const quoted = "`(?:[^`]|``)+`"
 
@@ -115,78 +122,6 @@ func parseShown(lines []string) (grants, error) {
 	return g, nil
 }
 
-// planGrants adds a step for each target whose privileges differ. A step grants before it
-// revokes, so that an application in use never lacks what it keeps.
-func (u User) planGrants(c *tasks.Change, s server, shown []string) error {
-	has, err := parseShown(shown)
-	if err != nil {
-		return err
-	}
-	given, _ := parseGrants(u.Grants) // validated
-	unwanted, _ := parseGrants(u.Revokes)
-	has, given, unwanted = s.canonical(has), s.canonical(given), s.canonical(unwanted)
-	wants := grants{}
-	if !u.Exact {
-		maps.Copy(wants, has)
-	}
-	maps.Copy(wants, given)
-	maps.DeleteFunc(wants, func(g grant, _ bool) bool {
-		return unwanted[g] || unwanted[grant{g.on, all}] && g.privilege != grantOption
-	})
-	wants = s.canonical(wants)
-	either := maps.Clone(has)
-	maps.Copy(either, wants)
-	for _, on := range either.targets() {
-		var sql []string
-		run := func(verb string, privileges []string, to string) {
-			if len(privileges) > 0 {
-				sql = append(sql, verb+" "+strings.Join(privileges, ", ")+" ON "+on+to)
-			}
-		}
-		to, from := " TO "+u.account(), " FROM "+u.account()
-		gained, lost := without(wants.on(on), has.on(on)...), without(has.on(on), wants.on(on)...)
-		grantable := wants[grant{on, grantOption}]
-		switch {
-		case wants[grant{on, all}]:
-			// ALL cannot be part of a list.
-			lost = slices.DeleteFunc(lost, covered)
-			if slices.Contains(gained, all) {
-				run("GRANT", []string{all}, to)
-			}
-			gained = without(gained, all)
-			if slices.ContainsFunc(unwanted.on(on), covered) {
-				run("REVOKE", slices.DeleteFunc(unwanted.on(on), func(p string) bool { return !covered(p) }), from)
-			}
-		case has[grant{on, all}]:
-			// What ALL stands for depends on the server, so this is the one gap.
-			run("REVOKE", []string{all}, from)
-			gained, lost = wants.on(on), slices.DeleteFunc(lost, func(p string) bool { return p != grantOption })
-		}
-		// Revoking a privilege on a table also revokes it on the columns.
-		var again []string
-		for _, p := range wants.on(on) {
-			if name, _, column := strings.Cut(p, " ("); column && slices.Contains(lost, name) {
-				again = append(again, p)
-			}
-		}
-		run("GRANT", without(gained, grantOption), to)
-		if grantable && slices.Contains(gained, grantOption) {
-			run("GRANT", []string{"USAGE"}, to+" WITH GRANT OPTION")
-		}
-		run("REVOKE", without(lost, grantOption), from)
-		run("GRANT", again, to)
-		if slices.Contains(lost, grantOption) {
-			run("REVOKE", []string{grantOption}, from)
-		}
-		want := cmp.Or(wants.list(on), "none")
-		if wants[grant{on, all}] && slices.ContainsFunc(unwanted.on(on), covered) {
-			want += ", except " + unwanted.list(on)
-		}
-		c.Differ("privileges on "+strings.ReplaceAll(on, "`", ""), cmp.Or(has.list(on), "none"), want, u.script(strings.Join(sql, ";\n")))
-	}
-	return nil
-}
-
 // covered reports whether ALL includes a privilege on the same target.
 func covered(privilege string) bool {
 	return privilege != all && privilege != grantOption && !strings.Contains(privilege, "(")
@@ -194,4 +129,8 @@ func covered(privilege string) bool {
 
 func without(list []string, unwanted ...string) []string {
 	return slices.DeleteFunc(slices.Clone(list), func(s string) bool { return slices.Contains(unwanted, s) })
+}
+
+func only(list []string, keep func(string) bool) []string {
+	return slices.DeleteFunc(slices.Clone(list), func(s string) bool { return !keep(s) })
 }

@@ -6,17 +6,30 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 // server is the product and its version.
 type server struct {
 	mariaDB      bool
 	major, minor int
+
+	privileges []string // what ALL on *.* stands for, if the probe has asked
 }
 
-func parseVersion(text string) server {
-	s := server{mariaDB: strings.Contains(text, "MariaDB")}
-	_, _ = fmt.Sscanf(text, "%d.%d", &s.major, &s.minor) // an unknown version counts as old
+// listedForm matches a row of SHOW PRIVILEGES.
+var listedForm = lazyregexp.New(`(?m)^([\w ]+)\t.*\t`)
+
+func parseServer(version, answer string) server {
+	s := server{mariaDB: strings.Contains(version, "MariaDB")}
+	_, _ = fmt.Sscanf(version, "%d.%d", &s.major, &s.minor) // an unknown version counts as old
+	for _, m := range listedForm().FindAllStringSubmatch(answer, -1) {
+		name := s.spelling(strings.ToUpper(m[1]))
+		if name != grantOption && name != "PROXY" && name != "USAGE" {
+			s.privileges = append(s.privileges, name)
+		}
+	}
 	return s
 }
 
@@ -46,6 +59,8 @@ func (s server) allOn(target string) []string {
 		routine, database = routine+",SHOW CREATE ROUTINE", database+",SHOW CREATE ROUTINE"
 	}
 	switch {
+	case target == global && s.privileges != nil:
+		return s.privileges
 	case target == global && !s.mariaDB && s.major >= 8:
 		return strings.Split(database+",CREATE ROLE,CREATE TABLESPACE,CREATE USER,DROP ROLE,FILE,PROCESS,RELOAD,"+
 			"REPLICATION CLIENT,REPLICATION SLAVE,SHOW DATABASES,SHUTDOWN,SUPER", ",")

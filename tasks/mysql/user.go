@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -37,7 +38,8 @@ type User struct {
 
 	// Grants has the privileges on each of "*.*", "db.*", "db.table", "PROCEDURE db.name" and
 	// "FUNCTION db.name". Names may be in backticks. A privilege is ALL, GRANT OPTION, or a
-	// name with optional columns, such as "SELECT (id, name)".
+	// name with optional columns, such as "SELECT (id, name)". If the server rejects one,
+	// nothing is revoked.
 	Grants map[string][]string
 
 	Exact   bool                // revoke all other privileges, but not roles or PROXY
@@ -95,11 +97,21 @@ func (u User) logins() []Login {
 
 func (u User) script(sql string) sh.Script { return script(sql, u.logins()...) }
 
+// revokesGlobal reports whether Revokes may take something out of ALL on *.*.
+func (u User) revokesGlobal() bool {
+	unwanted, _ := parseGrants(u.Revokes) // Plan reports the error
+	return slices.ContainsFunc(unwanted.on(global), covered)
+}
+
 // Probe prints the server's version, and the account's authentication and grants.
 func (u User) Probe() sh.Script {
 	from := " FROM mysql.user WHERE user = " + literal(u.Name) + " AND host = " + literal(u.host())
+	server := "SELECT CONCAT('version ', VERSION());\n"
+	if u.revokesGlobal() {
+		server += "SHOW PRIVILEGES;\n"
+	}
 	// SHOW GRANTS fails for an account that does not exist.
-	return probe("SELECT CONCAT('version ', VERSION());\n"+
+	return probe(server+
 		"SELECT CONCAT('account ', plugin, ' ', HEX(COALESCE(authentication_string, '')))"+from+";\n"+
 		"SELECT "+tlsColumns+from+";\n"+
 		"SET @show = IF(EXISTS (SELECT 1"+from+"), "+literal("SHOW GRANTS FOR "+u.account())+", 'DO 0');\n"+
@@ -119,7 +131,7 @@ func (u User) Plan(got string) (c tasks.Change, err error) {
 	if versions == nil {
 		return c, errors.New("mysql gave no answer")
 	}
-	server := parseVersion(versions[0])
+	server := parseServer(versions[0], answer)
 	switch {
 	case u.Absent && accounts == nil:
 		c.Tentative = "the user does not exist"
@@ -133,14 +145,20 @@ func (u User) Plan(got string) (c tasks.Change, err error) {
 			create += " REQUIRE " + u.TLS.clause()
 		}
 		c.Differ("user", "absent", "present", u.script(create))
-		return c, u.planGrants(&c, server, nil)
+		u.planGrants(&c, u.goal(server, nil))
+		return c, nil
 	}
 	if u.TLS != nil {
 		want := u.TLS.clause()
 		c.Differ("requires", parseTLS(strings.Join(rows(answer, "tls "), "")).clause(), want, u.script("ALTER USER "+u.account()+" REQUIRE "+want))
 	}
-	if err := u.planGrants(&c, server, rows(answer, "GRANT ")); err != nil || u.KeepPassword {
+	shown, err := parseShown(rows(answer, "GRANT "))
+	if err != nil {
 		return c, err
+	}
+	u.planGrants(&c, u.goal(server, shown))
+	if u.KeepPassword {
+		return c, nil
 	}
 	plugin, digits, _ := strings.Cut(accounts[0], " ")
 	stored, err := hex.DecodeString(digits)
@@ -159,9 +177,13 @@ func (u User) Plan(got string) (c tasks.Change, err error) {
 
 // Sample simulates a running MariaDB without the account.
 func (u User) Sample() (before, after string) {
-	before = ask.Answered + "version 10.11.0-MariaDB\n"
+	const version = "10.11.0-MariaDB"
+	before = ask.Answered + "version " + version + "\n"
 	if u.Absent {
 		return before, before
+	}
+	if u.revokesGlobal() {
+		before += strings.Join(server{}.allOn("`db`.*"), "\t\t\n") + "\t\t\n"
 	}
 	plugin, stored := cmp.Or(u.Plugin, native), u.Hash.Reveal()
 	if !u.Password.IsZero() {
@@ -174,9 +196,9 @@ func (u User) Sample() (before, after string) {
 	if u.TLS != nil {
 		after += "tls " + u.TLS.row() + "\n"
 	}
-	grants, _ := parseGrants(u.Grants) // Plan reports the error
-	for _, on := range grants.targets() {
-		after += "GRANT " + grants.list(on) + " ON " + on + " TO sample\n"
+	g := u.goal(parseServer(version, before), nil)
+	for _, on := range g.wants.targets() {
+		after += "GRANT " + strings.Join(g.result(on), ", ") + " ON " + on + " TO sample\n"
 	}
 	return before, after
 }
