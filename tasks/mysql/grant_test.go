@@ -3,6 +3,7 @@
 package mysql
 
 import (
+	"os"
 	"strings"
 	"testing"
 
@@ -44,6 +45,17 @@ func (n notes) may(u User, statement string, want bool) {
 		n.T.Errorf("%s may %s: want %t, got status %d and %q", u.Name, statement, want, r.Status, r.Stderr)
 	}
 }
+
+// warns checks that the plan has a warning with the text, or none if that is empty.
+func (n notes) warns(u User, text string) {
+	n.T.Helper()
+	c, err := n.Plan(u)
+	if err != nil || !strings.Contains(c.Warning, text) || text == "" && c.Warning != "" {
+		n.T.Errorf("%s: got the warning %q and the error %v, want %q", u, c.Warning, err, text)
+	}
+}
+
+func (n notes) isMariaDB() bool { return os.Getenv("HRUN_MYSQL") == "" }
 
 func TestSoakRejectedGrantRevokesNothing(t *testing.T) {
 	n := startNotes(t)

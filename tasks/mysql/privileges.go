@@ -19,7 +19,15 @@ const (
 // grant is one privilege, on one column at most, as it is spelled in statements.
 type grant struct{ on, privilege string }
 
+func (g grant) String() string { return bare(g.privilege + " on " + g.on) }
+
 type grants map[grant]bool
+
+func (g grants) sorted() []grant {
+	return slices.SortedFunc(maps.Keys(g), func(a, b grant) int {
+		return cmp.Or(cmp.Compare(a.on, b.on), cmp.Compare(a.privilege, b.privilege))
+	})
+}
 
 func (g grants) targets() (targets []string) {
 	for one := range g {
@@ -55,7 +63,7 @@ var (
 	targetForm    = lazyregexp.New(`^(?i:(PROCEDURE|FUNCTION|PACKAGE BODY|PACKAGE) +)?(` + quoted + "|[^`]+)\\.(" + quoted + "|[^`.]+)$")
 	privilegeForm = lazyregexp.New(`^\s*([A-Za-z][\w ]*?)\s*(?:\(((?:` + quoted + "|[^`()])+)\\))?\\s*(?:,|$)")
 	columnForm    = lazyregexp.New(quoted + "|[^`,\\s]+")
-	shownForm     = lazyregexp.New("^((?:" + quoted + "|[^`])+?) ON ((?:" + quoted + "|[^`])+?) TO (.*)")
+	shownForm     = lazyregexp.New("^((?:" + quoted + "|[^`])+?) ON ((?:" + quoted + "|[^`])+?) (?:TO|FROM) (.*)")
 	withGrant     = lazyregexp.New(` WITH GRANT OPTION\b[\w .]*$`)
 )
 
@@ -104,7 +112,7 @@ func parseGrants(given map[string][]string) (grants, error) {
 	return g, nil
 }
 
-// parseShown reads the lines of SHOW GRANTS, without their first word.
+// parseShown reads the lines of SHOW GRANTS that start with GRANT, or with REVOKE, without that word.
 func parseShown(lines []string) (grants, error) {
 	g := grants{}
 	for _, line := range lines {

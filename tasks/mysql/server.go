@@ -15,7 +15,8 @@ type server struct {
 	mariaDB      bool
 	major, minor int
 
-	privileges []string // what ALL on *.* stands for, if the probe has asked
+	partialRevokes bool     // MySQL's partial_revokes
+	privileges     []string // what ALL on *.* stands for, if the probe has asked
 }
 
 // listedForm matches a row of SHOW PRIVILEGES.
@@ -24,6 +25,7 @@ var listedForm = lazyregexp.New(`(?m)^([\w ]+)\t.*\t`)
 func parseServer(version, answer string) server {
 	s := server{mariaDB: strings.Contains(version, "MariaDB")}
 	_, _ = fmt.Sscanf(version, "%d.%d", &s.major, &s.minor) // an unknown version counts as old
+	s.partialRevokes = rows(answer, "partial_revokes\tON") != nil
 	for _, m := range listedForm().FindAllStringSubmatch(answer, -1) {
 		name := s.spelling(strings.ToUpper(m[1]))
 		if name != grantOption && name != "PROXY" && name != "USAGE" {

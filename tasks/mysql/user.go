@@ -2,13 +2,13 @@ package mysql
 
 import (
 	"cmp"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"unicode"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/internal/ask"
@@ -42,8 +42,13 @@ type User struct {
 	// nothing is revoked.
 	Grants map[string][]string
 
-	Exact   bool                // revoke all other privileges, but not roles or PROXY
-	Revokes map[string][]string // privileges that the account must not have, in the form of Grants
+	Exact bool // revoke all other privileges, but not roles or PROXY
+
+	// Revokes has privileges that the account must not have, in the form of Grants, whose ALL
+	// it can limit on the same target. They are revoked only on the target named. The task
+	// fails if a wider grant would still give one, as "db.*" does for a table, and warns of a
+	// narrower grant that is not in Grants. It does not look into roles or PUBLIC.
+	Revokes map[string][]string
 
 	TLS    *TLS
 	Absent bool
@@ -73,9 +78,13 @@ func (u User) Validate() error {
 	case !u.Password.IsZero() && !u.KeepPassword && u.Plugin != "" && u.Plugin != native && u.Plugin != cachingSHA2:
 		return fmt.Errorf("passwords of the plugin %s cannot be compared; give the hash, or set the password only when the user is created", u.Plugin)
 	}
-	_, grants := parseGrants(u.Grants)
-	_, revokes := parseGrants(u.Revokes)
-	return cmp.Or(grants, revokes, u.Login.validate())
+	given, grantsErr := parseGrants(u.Grants)
+	unwanted, revokesErr := parseGrants(u.Revokes)
+	err := cmp.Or(grantsErr, revokesErr, u.Login.validate())
+	if err != nil || u.Absent {
+		return err
+	}
+	return contradiction(given, unwanted)
 }
 
 func (u User) host() string    { return strings.ToLower(cmp.Or(u.Host, "localhost")) }
@@ -107,6 +116,9 @@ func (u User) revokesGlobal() bool {
 func (u User) Probe() sh.Script {
 	from := " FROM mysql.user WHERE user = " + literal(u.Name) + " AND host = " + literal(u.host())
 	server := "SELECT CONCAT('version ', VERSION());\n"
+	if len(u.Revokes) > 0 {
+		server += "SHOW VARIABLES LIKE 'partial_revokes';\n"
+	}
 	if u.revokesGlobal() {
 		server += "SHOW PRIVILEGES;\n"
 	}
@@ -145,34 +157,28 @@ func (u User) Plan(got string) (c tasks.Change, err error) {
 			create += " REQUIRE " + u.TLS.clause()
 		}
 		c.Differ("user", "absent", "present", u.script(create))
-		u.planGrants(&c, u.goal(server, nil))
-		return c, nil
-	}
-	if u.TLS != nil {
+	case u.TLS != nil:
 		want := u.TLS.clause()
 		c.Differ("requires", parseTLS(strings.Join(rows(answer, "tls "), "")).clause(), want, u.script("ALTER USER "+u.account()+" REQUIRE "+want))
 	}
-	shown, err := parseShown(rows(answer, "GRANT "))
+	shown, grantsErr := parseShown(rows(answer, "GRANT "))
+	restrictions, revokesErr := parseShown(rows(answer, "REVOKE "))
+	err = cmp.Or(grantsErr, revokesErr)
 	if err != nil {
 		return c, err
 	}
-	u.planGrants(&c, u.goal(server, shown))
-	if u.KeepPassword {
-		return c, nil
-	}
-	plugin, digits, _ := strings.Cut(accounts[0], " ")
-	stored, err := hex.DecodeString(digits)
-	if err != nil {
-		return c, errors.New("mysql printed an invalid authentication string")
-	}
+	goal := u.goal(server, shown)
+	u.planGrants(&c, goal)
 	// This comes last, because it may be the password of the login.
-	alter := u.script("ALTER USER " + u.account() + u.identified(server, plugin))
-	if u.Plugin != "" && u.Plugin != plugin {
-		c.Differ("plugin", plugin, u.Plugin, alter)
-	} else if !u.matches(plugin, string(stored)) {
-		c.Differ("password", "(old)", "(new)", alter)
+	if accounts != nil && !u.KeepPassword {
+		err = u.planPassword(&c, server, accounts[0])
+		if err != nil {
+			return c, err
+		}
 	}
-	return c, nil
+	kept, err := goal.review(u.String(), restrictions)
+	c.Warning = warning.Join(c.Warning, kept)
+	return c, err
 }
 
 // Sample simulates a running MariaDB without the account.

@@ -16,6 +16,7 @@ func TestValidate(t *testing.T) {
 		"not both":            User{Name: "a", Password: secret, Hash: secret},
 		"cannot be compared":  User{Name: "a", Password: secret, Plugin: "ed25519"},
 		"cannot be on":        User{Name: "a", Grants: map[string][]string{"shop": {"ALL"}}},
+		"set Exact":           User{Name: "a", Grants: map[string][]string{"shop.*": {"SELECT"}}, Revokes: map[string][]string{"`shop`.*": {"ALL"}}},
 		"valid privilege":     User{Name: "a", Revokes: map[string][]string{"shop.*": {"ALL; DROP"}}},
 	} {
 		if err := task.Validate(); err == nil || !strings.Contains(err.Error(), want) {

@@ -31,6 +31,7 @@ const (
 	CorosyncChange       Name = "corosync-change"
 	DanglingLink         Name = "dangling-link"
 	DatabaseEncoding     Name = "database-encoding"
+	DatabasePrivilege    Name = "database-privilege"
 	DecimalMode          Name = "decimal-mode"
 	DefaultMode          Name = "default-mode"
 	DefaultStatsPassword Name = "default-stats-password"
@@ -123,7 +124,7 @@ const (
 // Names returns all names, sorted.
 func Names() []Name {
 	return []Name{
-		AfterVariable, AnsibleDifference, AnsibleVersion, BastionKey, BeyondPlan, BrokenInclude, CAExpiry, ClusterOverride, CorosyncChange, DanglingLink, DatabaseEncoding, DecimalMode,
+		AfterVariable, AnsibleDifference, AnsibleVersion, BastionKey, BeyondPlan, BrokenInclude, CAExpiry, ClusterOverride, CorosyncChange, DanglingLink, DatabaseEncoding, DatabasePrivilege, DecimalMode,
 		DefaultMode, DefaultStatsPassword, DerivedDefault, DroppedScript, DuplicateKey, ExperimentalProvider, FactCache, FailedNotifier, FailedPart, FenceRace, FencingOff, FilePermissions,
 		FirewalldClients, FirewalldConflict, ForeignLink, FormerLogin, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, HAProxySharedPort, HostRecord,
 		IdleNotifier, IgnoredGoRole, IgnoredInventory, IgnoredPlugin, IgnoredSetting, InheritedPaid, InventoryProgram, IrreversibleChange,

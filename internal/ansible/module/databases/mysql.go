@@ -2,6 +2,7 @@ package databases
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -150,9 +151,23 @@ func mysqlUser(c *module.Call) (module.Result, error) {
 
 func account(u mysql.User) tasks.Task {
 	if u.Name == "root" && u.Exact {
-		return rootAccount{u, u.Grants}
+		return rootAccount{lenientAccount{u}, u.Grants}
 	}
-	return u
+	return lenientAccount{u}
+}
+
+// lenientAccount has no warnings, and accepts that a wider grant outlasts subtract_privs, as in Ansible.
+type lenientAccount struct {
+	original `definition:"instead"`
+}
+
+func (u lenientAccount) Plan(got string) (tasks.Change, error) {
+	c, err := u.original.Plan(got)
+	c.Warning = ""
+	if errors.As(err, new(interface{ WiderGrant() })) {
+		return c, nil
+	}
+	return c, err
 }
 
 // rootAccount keeps its privileges on the databases and tables that priv does not name, as in Ansible.
