@@ -3,14 +3,10 @@ package mysql
 import (
 	"cmp"
 	"crypto/sha1"
-	"encoding/hex"
-	"errors"
 	"fmt"
 	"strconv"
-	"strings"
 
 	"github.com/hrun-dev/hrun/internal/secret/pwhash/unixcrypt"
-	"github.com/hrun-dev/hrun/tasks"
 )
 
 // The plugins whose hashes can be verified.
@@ -20,22 +16,6 @@ const (
 )
 
 const saltSize = 20
-
-// planPassword adds a step if an existing account has another plugin or password.
-func (u User) planPassword(c *tasks.Change, s server, account string) error {
-	plugin, digits, _ := strings.Cut(account, " ")
-	stored, err := hex.DecodeString(digits)
-	if err != nil {
-		return errors.New("mysql printed an invalid authentication string")
-	}
-	alter := u.script("ALTER USER " + u.account() + u.identified(s, plugin))
-	if u.Plugin != "" && u.Plugin != plugin {
-		c.Differ("plugin", plugin, u.Plugin, alter)
-	} else if !u.matches(plugin, string(stored)) {
-		c.Differ("password", "(old)", "(new)", alter)
-	}
-	return nil
-}
 
 // identified returns the clause that sets the authentication of an account that has the
 // present plugin. MySQL's own hashes need a random salt, so it gets the password itself,

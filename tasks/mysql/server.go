@@ -12,9 +12,10 @@ import (
 
 // server is the product and its version.
 type server struct {
-	mariaDB      bool
-	major, minor int
+	mariaDB             bool
+	major, minor, patch int
 
+	refusesHashes  bool     // MariaDB's strict_password_validation is in effect
 	partialRevokes bool     // MySQL's partial_revokes
 	privileges     []string // what ALL on *.* stands for, if the probe has asked
 }
@@ -24,7 +25,8 @@ var listedForm = lazyregexp.New(`(?m)^([\w ]+)\t.*\t`)
 
 func parseServer(version, answer string) server {
 	s := server{mariaDB: strings.Contains(version, "MariaDB")}
-	_, _ = fmt.Sscanf(version, "%d.%d", &s.major, &s.minor) // an unknown version counts as old
+	_, _ = fmt.Sscanf(version, "%d.%d.%d", &s.major, &s.minor, &s.patch) // an unknown version counts as old
+	s.refusesHashes = rows(answer, "refuses hashes") != nil
 	s.partialRevokes = rows(answer, "partial_revokes\tON") != nil
 	for _, m := range listedForm().FindAllStringSubmatch(answer, -1) {
 		name := s.spelling(strings.ToUpper(m[1]))

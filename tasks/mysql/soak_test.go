@@ -14,7 +14,8 @@ import (
 )
 
 // start starts a server that listens only on a socket in its own directory. It is MariaDB,
-// unless HRUN_MYSQL names the bin directory of MySQL.
+// unless HRUN_MYSQL names the bin directory of MySQL. HRUN_MARIADB_PLUGINS may name the
+// directory of MariaDB's plugins.
 func start(t *testing.T) (steptest.Host, Login) {
 	t.Helper()
 	h := steptest.Host{Host: taskstest.NewHost(t, "dash", nil), T: t}
@@ -28,9 +29,14 @@ func start(t *testing.T) (steptest.Host, Login) {
 	l := Login{Socket: h.Root + "/socket", User: "root"}
 	t.Cleanup(func() { h.Run(`kill -KILL "$(cat "$ROOT/pid")" && flock "$ROOT/log" true`) })
 	daemon := sh.Word(cmp.Or(bin, "/usr/sbin") + map[bool]string{true: "/mariadbd", false: "/mysqld"}[bin == ""])
+	daemon += " $options"
+	plugins := os.Getenv("HRUN_MARIADB_PLUGINS")
+	if plugins != "" && bin == "" {
+		daemon += " " + sh.Word("--plugin-dir="+plugins)
+	}
 	if err := h.Run(`cd "$ROOT" && options="--no-defaults --user=root --datadir=$ROOT/data --innodb-flush-log-at-trx-commit=0" &&
 ` + install + ` >&2 || exit
-flock log ` + daemon + ` $options --skip-networking --loose-mysqlx=OFF --socket="$ROOT/socket" --pid-file="$ROOT/pid" </dev/null >log 2>&1 &
+flock log ` + daemon + ` --skip-networking --loose-mysqlx=OFF --socket="$ROOT/socket" --pid-file="$ROOT/pid" </dev/null >log 2>&1 &
 until ` + l.Command("mysql", "-e", "DO 0") + ` 2>/dev/null; do kill -0 $! || { cat log >&2; exit 1; }; sleep 0.1; done`).Err(); err != nil {
 		t.Fatal(err)
 	}

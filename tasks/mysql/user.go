@@ -21,10 +21,22 @@ import (
 // tries the new password. So it keeps working after its change.
 type User struct {
 	Name string // may be empty only with Absent, for the anonymous user
-	Host string // from where it may connect; empty means localhost, and "%" anywhere
 
-	// Password works with the plugins mysql_native_password and caching_sha2_password. In
-	// MariaDB, setting it replaces the account's other ways to log in, such as unix_socket.
+	// Host says from where the user may connect: empty means localhost, and "%" anywhere. For
+	// a network, MariaDB needs a netmask, as in "192.0.2.0/255.255.255.224".
+	//
+	// Each Host is a separate account, and a client gets the most specific one that matches.
+	// So if you change Host, remove the old account with a task that has Absent, or its
+	// password and privileges may still apply.
+	Host string
+
+	// Password works with the plugins mysql_native_password and caching_sha2_password. Without
+	// it, a new account or one that changes to such a plugin has none, and gets a warning.
+	//
+	// In MariaDB, changing it replaces the account's other ways to log in, such as unix_socket.
+	// Otherwise those stay, as does a password that MySQL has retained, and all but unix_socket
+	// get a warning. MariaDB receives only the hash, which it refuses if it has a plugin that
+	// validates passwords, unless strict_password_validation is off.
 	Password sh.Secret
 
 	// Hash is the alternative to Password for any plugin: the account's authentication_string.
@@ -112,10 +124,13 @@ func (u User) revokesGlobal() bool {
 	return slices.ContainsFunc(unwanted.on(global), covered)
 }
 
-// Probe prints the server's version, and the account's authentication and grants.
+// Probe prints the server's version and settings, and the account's authentication and grants.
 func (u User) Probe() sh.Script {
 	from := " FROM mysql.user WHERE user = " + literal(u.Name) + " AND host = " + literal(u.host())
-	server := "SELECT CONCAT('version ', VERSION());\n"
+	// Only MariaDB reads a comment that starts with M!, and only MySQL one with 80014.
+	server := "SELECT CONCAT('version ', VERSION());\n" +
+		"SELECT 'refuses hashes' FROM information_schema.plugins WHERE plugin_type = 'PASSWORD VALIDATION' AND plugin_status = 'ACTIVE'" +
+		" /*M! AND @@strict_password_validation */;\n"
 	if len(u.Revokes) > 0 {
 		server += "SHOW VARIABLES LIKE 'partial_revokes';\n"
 	}
@@ -125,6 +140,7 @@ func (u User) Probe() sh.Script {
 	// SHOW GRANTS fails for an account that does not exist.
 	return probe(server+
 		"SELECT CONCAT('account ', plugin, ' ', HEX(COALESCE(authentication_string, '')))"+from+";\n"+
+		"SELECT 'retained password'"+from+" AND (0 /*!80014 OR JSON_CONTAINS_PATH(user_attributes, 'one', '$.additional_password') */);\n"+
 		"SELECT "+tlsColumns+from+";\n"+
 		"SET @show = IF(EXISTS (SELECT 1"+from+"), "+literal("SHOW GRANTS FOR "+u.account())+", 'DO 0');\n"+
 		"PREPARE show_grants FROM @show;\nEXECUTE show_grants", u.logins()...)
@@ -156,7 +172,8 @@ func (u User) Plan(got string) (c tasks.Change, err error) {
 		if u.TLS != nil {
 			create += " REQUIRE " + u.TLS.clause()
 		}
-		c.Differ("user", "absent", "present", u.script(create))
+		c.Differ("user", "absent", "present", u.authenticate(server, create))
+		c.Warning = u.noPassword()
 	case u.TLS != nil:
 		want := u.TLS.clause()
 		c.Differ("requires", parseTLS(strings.Join(rows(answer, "tls "), "")).clause(), want, u.script("ALTER USER "+u.account()+" REQUIRE "+want))
@@ -171,13 +188,13 @@ func (u User) Plan(got string) (c tasks.Change, err error) {
 	u.planGrants(&c, goal)
 	// This comes last, because it may be the password of the login.
 	if accounts != nil && !u.KeepPassword {
-		err = u.planPassword(&c, server, accounts[0])
+		err = u.planAuthentication(&c, server, answer)
 		if err != nil {
 			return c, err
 		}
 	}
 	kept, err := goal.review(u.String(), restrictions)
-	c.Warning = warning.Join(c.Warning, kept)
+	c.Warning = warning.Join(c.Warning, u.unmatchedHost(server), kept)
 	return c, err
 }
 
