@@ -8,17 +8,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 )
 
-// contradiction returns an error if Revokes would cancel what Grants has on a target.
-func contradiction(given, unwanted grants) error {
-	for _, on := range given.targets() {
-		cancelled := without(given.on(on), grantOption)
-		if unwanted[grant{on, all}] && len(cancelled) > 0 {
-			return fmt.Errorf("%s on %s is in Grants, but Revokes has ALL there; to revoke only the other privileges, set Exact", strings.Join(cancelled, ", "), bare(on))
-		}
-	}
-	return nil
-}
-
 // widerError says that the account would keep a privilege of Revokes through a wider grant.
 type widerError struct{ unwanted, wider grant }
 
@@ -62,7 +51,7 @@ func (g goal) review(name string, restrictions grants) (warnings string, err err
 	}
 	var texts []string
 	if both != nil {
-		texts = append(texts, warning.DatabasePrivilege.Labelf("%s does not get %s, which is in both Grants and Revokes; remove it from one", name, strings.Join(both, ", ")))
+		texts = append(texts, warning.DatabasePrivilege.Labelf("%s does not get %s, which is in both Grants and Revokes; remove it from one, or set Exact to revoke only the rest", name, strings.Join(both, ", ")))
 	}
 	if narrower != nil {
 		slices.Sort(narrower)

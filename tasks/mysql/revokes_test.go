@@ -78,9 +78,8 @@ func TestSoakGrantsThatRevokesCancels(t *testing.T) {
 	n := startNotes(t)
 	some := privileges{"notes.*": {"SELECT", "DELETE"}}
 	u := n.user("app", some, privileges{"notes.*": {"ALL"}})
-	n.Refuses(u, "set Exact")
-	u.Absent = true
-	n.InSync(u)
+	n.Changes(u, "absent -> present")
+	n.warns(u, "does not get DELETE on notes.*, SELECT on notes.*")
 	u = n.user("app", some, privileges{"notes.*": {"DELETE"}})
 	n.Changes(u, "none -> SELECT")
 	n.warns(u, "does not get DELETE on notes.*")

@@ -90,13 +90,9 @@ func (u User) Validate() error {
 	case !u.Password.IsZero() && !u.KeepPassword && u.Plugin != "" && u.Plugin != native && u.Plugin != cachingSHA2:
 		return fmt.Errorf("passwords of the plugin %s cannot be compared; give the hash, or set the password only when the user is created", u.Plugin)
 	}
-	given, grantsErr := parseGrants(u.Grants)
-	unwanted, revokesErr := parseGrants(u.Revokes)
-	err := cmp.Or(grantsErr, revokesErr, u.Login.validate())
-	if err != nil || u.Absent {
-		return err
-	}
-	return contradiction(given, unwanted)
+	_, grants := parseGrants(u.Grants)
+	_, revokes := parseGrants(u.Revokes)
+	return cmp.Or(grants, revokes, u.Login.validate())
 }
 
 func (u User) host() string    { return strings.ToLower(cmp.Or(u.Host, "localhost")) }
