@@ -19,6 +19,10 @@ func (m Mount) planLive(s state, old string) (c tasks.Change, err error) {
 	if m.waits(s) {
 		return c, nil
 	}
+	if len(s.live) > 0 && m.fits(s) && m.changesRecursion(s.fstab) {
+		c.Differ("options", m.find(s.fstab)[3], m.options(), m.replace(s.live[len(s.live)-1]))
+		return c, nil
+	}
 	if len(s.live) > 0 && m.fits(s) {
 		return m.planOptions(s, old)
 	}
@@ -43,6 +47,16 @@ func (m Mount) planLive(s state, old string) (c tasks.Change, err error) {
 	}
 	c.Differ("mounted", s.shown(), m.shown(), mount)
 	return c, nil
+}
+
+// changesRecursion reports whether fstab has bind where rbind is wanted, or the reverse. A remount ignores that.
+func (m Mount) changesRecursion(table string) bool {
+	f := m.find(table)
+	if f == nil || m.State != Mounted {
+		return false
+	}
+	was := Mount{Options: strings.Split(f[3], ",")}
+	return was.bind() && m.bind() && has(was.Options, "rbind") != has(m.Options, "rbind")
 }
 
 // makePlace creates the mount point and its parents, without following links.

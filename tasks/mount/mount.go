@@ -27,10 +27,11 @@ const (
 //
 // The mount point is created if missing, and never removed. A mount with a
 // different source or type is unmounted first, and restored if the new mount
-// fails. Unmounts are never forced, so a busy file system fails the task. The
-// root file system is never unmounted: a mismatch is an error, so use Present
-// and reboot. /etc/fstab is written only after the kernel has accepted the
-// mount.
+// fails; a bind mount only if /etc/fstab has it. Unmounts are never forced or
+// recursive, so a file system that is busy, or has another mounted in it, fails
+// the task. The root file system is never unmounted: a mismatch is an error, so
+// use Present and reboot. /etc/fstab is written only after the kernel has
+// accepted the mount.
 //
 // For some types, mount(8) runs a helper, mount.TYPE, which may report a
 // different type or source, such as fuse.glusterfs for glusterfs. For
@@ -43,12 +44,13 @@ const (
 // For bind mounts, FUSE and ZFS, which inherit flags, only those in Options are
 // compared. Inherently read-only file systems, such as ISO images, do not need
 // ro. The kernel reports other options inconsistently, so only the tmpfs size,
-// btrfs subvolume and overlay directories are compared.
+// btrfs subvolume and overlay directories are compared. With rbind, flags such
+// as ro do not apply to the mounts below Path.
 //
 // If /etc/fstab has different options, they are assumed to be in effect, and
 // the file system is remounted. It is unmounted first if a remount would ignore
-// the change, as with a subvolume or owner. A tmpfs would lose its files, so it
-// keeps its mode and owner until the next boot.
+// the change, as with a subvolume, an owner or rbind. A tmpfs would lose its
+// files, so it keeps its mode and owner until the next boot.
 //
 // With x-systemd.automount (systemd.mount(5)), an automount that is waiting for
 // its first access counts as mounted.

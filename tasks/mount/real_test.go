@@ -95,6 +95,23 @@ func TestMountForReal(t *testing.T) {
 	}
 }
 
+func TestBindBecomesRecursive(t *testing.T) {
+	for _, kind := range taskstest.Kinds() {
+		h := isolated(t, kind)
+		err := h.Run(`mkdir -p "$ROOT/data/inner" && mount -t tmpfs none "$ROOT/data/inner" && : >"$ROOT/data/inner/file"`).Err()
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, how := range []string{"bind", "rbind"} {
+			apply(t, h, Mount{Source: h.Root + "/data", Path: h.Root + "/srv", Options: []string{how}, root: h.Root})
+			visible := h.Run(`test -e "$ROOT/srv/inner/file"`).Status == 0
+			if visible != (how == "rbind") {
+				t.Errorf("%s with %s: the inner mount is visible: %t", how, kind, visible)
+			}
+		}
+	}
+}
+
 // A busy mount is not removed.
 func TestMountLeavesWhatIsBusy(t *testing.T) {
 	h := isolated(t, "dash")
