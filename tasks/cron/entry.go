@@ -7,6 +7,7 @@ import (
 	"path"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/hosttask/crontabs"
 	"github.com/hrun-dev/hrun/internal/hosttask/ported"
 	"github.com/hrun-dev/hrun/tasks"
@@ -18,7 +19,7 @@ import (
 type Entry struct {
 	Name     string // identifies the job, or is the variable
 	Schedule string // five fields, or a word such as @daily; empty means every minute
-	Command  string // or the variable's value
+	Command  string // or the variable's value; a command must have "\%" for each "%"
 
 	User string // whose crontab it is, or with File who runs the job; empty means the current user
 	File string // a name in /etc/cron.d or a path, in place of the user's crontab; it needs User
@@ -69,13 +70,35 @@ func (e Entry) String() string { return e.task().String() }
 func (e Entry) Probe() sh.Script { return e.task().Probe() }
 
 // Plan returns an error if a user's crontab is wanted, and the host lacks the user or crontab(1).
-// It warns if cron may ignore File because of its name.
+// It warns if cron may ignore File because of its name or the schedule, or would cut the command short.
 func (e Entry) Plan(got string) (tasks.Change, error) {
 	change, err := e.task().Plan(got)
 	if e.File != "" && !e.Absent {
 		change.Warning = cmp.Or(change.Warning, crontabs.NameWarning(e.File))
 	}
+	if !e.Absent && !e.Variable && !e.Disabled {
+		change.Warning = warning.Join(change.Warning, e.scheduleWarning(), e.percentWarning())
+	}
 	return change, err
+}
+
+// scheduleWarning is no error, since some crons accept more. crontab(1) checks a user's crontab itself.
+func (e Entry) scheduleWarning() string {
+	if e.File == "" || e.Schedule == "" {
+		return ""
+	}
+	err := checkSchedule(e.Schedule)
+	if err == nil {
+		return ""
+	}
+	return warning.IgnoredSetting.Labelf("cron may ignore all of %s: %v", crontabs.Path(e.File), err)
+}
+
+func (e Entry) percentWarning() string {
+	if !strings.Contains(strings.ReplaceAll(e.Command, `\%`, ""), "%") {
+		return ""
+	}
+	return warning.IgnoredSetting.Labelf(`%s: cron ends the command at its first %%, and makes the rest its input; write \%% instead`, e)
 }
 
 // Effects implements [tasks.Declarer].

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/internal/ask"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -41,6 +42,8 @@ type Rule struct {
 	// among those of its IP version. 0, or a number past the end, appends it.
 	Position int
 
+	// Absent removes the rule only if its action and logging are the same, and leaves wider
+	// ones. It warns if another rule still allows, or still blocks, the same connections.
 	Absent bool
 }
 
@@ -136,10 +139,26 @@ END {
 	}
 }' ` + files + " -"
 
-// Probe prints what a dry run of ufw changes.
-func (r Rule) Probe() sh.Script {
+func (r Rule) dryRun() sh.Script {
 	r.Position = 0 // with a position, ufw would skip a rule that differs
-	return ask.Probe("new=$("+r.command("--dry-run")+`) && printf '%s\n' "$new" | `+compare, "ufw")
+	return "new=$(" + r.command("--dry-run") + `) && printf '%s\n' "$new" | ` + compare
+}
+
+// Probe prints what a dry run of ufw changes. With Absent, it also prints the rules for the
+// same connections, which are those that adding this one would replace.
+func (r Rule) Probe() sh.Script {
+	script := r.dryRun()
+	if r.Absent {
+		r.Absent = false
+		script += " && " + sh.Group(r.dryRun()) + ` 2>/dev/null | sed -n 's/^-/=/p'`
+	}
+	return ask.Probe(script, "ufw")
+}
+
+// allows reports whether an action, or a rule that starts with one, lets connections through.
+func allows(rule string) bool {
+	rule = strings.TrimPrefix(rule, "route:")
+	return strings.HasPrefix(rule, string(Allow)) || strings.HasPrefix(rule, string(Limit))
 }
 
 // Plan adds, replaces or deletes the rule.
@@ -151,13 +170,18 @@ func (r Rule) Plan(got string) (c tasks.Change, err error) {
 	if err != nil {
 		return c, err
 	}
-	var removed, added []string
+	var removed, added, kept []string
 	for line := range strings.SplitSeq(answer, "\n") {
 		if tuple, ok := strings.CutPrefix(line, "-"); ok {
 			removed = append(removed, describe(tuple))
 		} else if tuple, ok := strings.CutPrefix(line, "+"); ok {
 			added = append(added, describe(tuple))
+		} else if tuple, ok := strings.CutPrefix(line, "="); ok && allows(tuple) == allows(r.words()[0]) {
+			kept = append(kept, describe(tuple))
 		}
+	}
+	if kept != nil && removed == nil {
+		c.Warning = warning.UFWRuleKept.Labelf("ufw keeps the rule %q, since its action or logging differs; set Action and Log to remove it", kept[0])
 	}
 	if removed != nil {
 		r.Position = 0 // it stays where it is

@@ -33,3 +33,18 @@ func TestHalfEnabled(t *testing.T) {
 		}
 	}
 }
+
+func TestAbsentWarnsOfARuleWithTheSameEffect(t *testing.T) {
+	const connections = " tcp 8080 0.0.0.0/0 any 0.0.0.0/0 in\n"
+	for got, warns := range map[string]bool{
+		"=allow_log" + connections:                      true,
+		"=route:limit" + connections:                    true,
+		"=deny" + connections:                           false,
+		"-allow" + connections + "=allow" + connections: false,
+	} {
+		c, err := Rule{Port: "8080", Protocol: "tcp", Absent: true}.Plan("answered\n" + got)
+		if err != nil || strings.Contains(c.Warning, "keeps the rule") != warns {
+			t.Errorf("%q: got %q and %v", got, c.Warning, err)
+		}
+	}
+}

@@ -102,6 +102,7 @@ const (
 	SSHSetup               Name = "ssh-setup"
 	StageFailed            Name = "stage-failed"
 	SysctlAtBoot           Name = "sysctl-at-boot"
+	UFWRuleKept            Name = "ufw-rule-kept"
 	UnboundParameters      Name = "unbound-parameters"
 	UncheckedDaemon        Name = "unchecked-daemon"
 	UnencryptedCA          Name = "unencrypted-ca"
@@ -134,7 +135,7 @@ func Names() []Name {
 		Leftover, LeftoverHandler, LeftoverKept, LinkDown, LocalFile, LockHeld, MaintenanceMode, MissingHandler, MissingValue, MixedVersions, MoveRolledBack, NameResolution, NoCrashTest,
 		NoMatch, NoStandby, OtherSystem, OutsideLimit, OverwrittenField, OverwrittenFile, PackageLists, PackagesInstalling, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
 		RepositoryEnabled, RulesAtBoot, RuntimeChange, SecretPlaceholder, SecretShown, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,
-		SysctlAtBoot, UnboundParameters, UncheckedDaemon, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnprotectedLogin, UnprotectedReboot, UnreachableAccount, UnreachedTask,
+		SysctlAtBoot, UFWRuleKept, UnboundParameters, UncheckedDaemon, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnprotectedLogin, UnprotectedReboot, UnreachableAccount, UnreachedTask,
 		UnreviewedChange, UnselectedResult, UntestedAnsible, UnusedAcceptance, UnusedCASetting, UnusedVariable, UnwritableState, VarsPlugin, VaryingTask, WorkerLost,
 	}
 }

@@ -56,10 +56,21 @@ func runUFW(c *module.Call) (module.Result, error) {
 		}
 	}
 	do(state == "reset", ufwReset())
-	do(c.Has("rule"), r)
+	do(c.Has("rule"), quietRule{r})
 	do(f != ufw.Firewall{}, Firewall(f))
 	do(state == "reloaded", work{Run: command.Run{Name: "ufw reload", Script: "ufw reload"}})
 	return nil, first
+}
+
+// quietRule is a rule without warnings, as in Ansible.
+type quietRule struct {
+	ufw.Rule `definition:"instead"`
+}
+
+func (r quietRule) Plan(got string) (tasks.Change, error) {
+	c, err := r.Rule.Plan(got)
+	c.Warning = ""
+	return c, err
 }
 
 func ufwRule(c *module.Call, direction string) ufw.Rule {
