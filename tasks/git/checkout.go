@@ -16,6 +16,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/internal/mode"
 )
 
 // Checkout ensures that a directory holds a given version of a repository,
@@ -25,10 +26,12 @@ import (
 // branch or tag is resolved on every run, and counts as a change if it has
 // moved.
 //
-// The first checkout is staged next to the directory and appears atomically. An
-// empty directory keeps its mode, and its group unless its owner changes. Later
-// updates happen in place, and the next run finishes an interrupted one, except
-// within a submodule.
+// The first checkout is staged next to the directory and appears atomically, unless
+// that is a mount point or has a group that hrun could not give to a new one. An
+// empty directory keeps its mode and group if the user owns it.
+//
+// Later updates happen in place. The next run finishes an interrupted one, except
+// within a submodule. After a crash, git may ask you to remove its index.lock first.
 //
 // Unless Force is set, modified tracked files cause a [DirtyError], and so do
 // commits that were made in the directory if no branch or tag leads to them.
@@ -203,6 +206,7 @@ func (c Checkout) Plan(got string) (change tasks.Change, err error) {
 		return change, err
 	}
 	if s.absent {
+		change.Warning = warning.Join(change.Warning, opens(c.Path, s.lostMode))
 		change.Add(tasks.Step{
 			Op: tasks.Create, Field: "commit", Was: "absent", Want: want, Do: c.clone(ref, want),
 			Summary: tasks.Summary{Planned: "would clone", Done: "cloned"},
@@ -239,6 +243,14 @@ func (c Checkout) Plan(got string) (change tasks.Change, err error) {
 		change.Differ("submodules", "other commits of "+strings.Join(s.submodules, ", "), "as in the commit", update)
 	}
 	return change, nil
+}
+
+// opens returns a warning if a directory of this mode is closed to some users. An empty mode has none.
+func opens(dir, was string) string {
+	if mode.Opens(dir, was, "755") == "" {
+		return ""
+	}
+	return warning.DefaultMode.Labelf("%s goes from mode %s to 755 as it gets another owner; to keep its mode, give it to the checkout's user first", dir, was)
 }
 
 // Sample simulates a directory that does not exist yet.

@@ -146,11 +146,15 @@ func TestForceLeavesWhatIsInPlaceOfAFile(t *testing.T) {
 func TestEmptyDirectoryKeepsItsModeAndGroup(t *testing.T) {
 	testenv.NeedRoot(t)
 	each(t, func(t *testing.T, h *taskstest.Host, c git.Checkout, _, _ string) {
-		for owner, want := range map[string]string{"0:4": "2750 0:4\n644 0:4\n", "1:4": "2750 0:0\n644 0:0\n"} {
+		for owner, want := range map[string]string{"0:4": "2750 0:4\n644 0:4\n", "1:4": "755 0:0\n644 0:0\n"} {
 			path := sh.Word(c.Path)
 			err := h.Run("rm -rf " + path + " && mkdir " + path + " && chown " + sh.Word(owner) + " " + path + " && chmod 2750 " + path).Err()
 			if err != nil {
 				t.Fatal(err)
+			}
+			change, _ := h.Plan(c)
+			if strings.Contains(change.Warning, "from mode 2750 to 755") != (owner == "1:4") {
+				t.Errorf("from %s: the warning is %q", owner, change.Warning)
 			}
 			applied(t, h, c, 1)
 			got := h.Run("stat -c '%a %u:%g' " + path + " " + path + "/f").Stdout

@@ -46,12 +46,10 @@ func inOtherGroup(dir string) sh.Script {
 	return `{ [ -O ` + d + ` ] && [ "$(id -u)" != 0 ] && case " $(id -G) " in *" $(stat -c %g ` + d + `) "*) false ;; esac; }`
 }
 
-// inherit sets $mode to that of the empty directory, if there is one. If its owner stays, so does its group,
-// which the files get through a set-group-ID bit.
-const inherit = `if [ -d "../$n" ] && [ ! -L "../$n" ]; then
-	mode=$(stat -c %a "../$n") && was=$(stat -c %u:%g "../$n") &&
-	{ [ "${was%:*}" != "$(stat -c %u "./$n")" ] || chgrp "${was#*:}" "./$n"; } &&
-	{ [ ! -g "../$n" ] || chmod g+s "./$n"; }
+// inherit sets $mode for the new directory. If that replaces one of the same owner, it gets its mode and
+// group, and so do the files through a set-group-ID bit.
+const inherit = `if [ -d "../$n" ] && [ ! -L "../$n" ] && [ "$(stat -c %u "../$n")" = "$(stat -c %u "./$n")" ]; then
+	mode=$(stat -c %a "../$n") && chgrp "$(stat -c %g "../$n")" "./$n" && { [ ! -g "../$n" ] || chmod g+s "./$n"; }
 else
 	mode=755
 fi`
@@ -128,10 +126,11 @@ const advance = retire + `advance() {
 	retired=
 	{ ! git $safe rev-parse --verify -q HEAD >/dev/null || retired=$(retire "$1"); } &&
 	git $safe checkout -q --no-overwrite-ignore --detach "$1" && return
+	failure=$?
 	printf '%s\n' "$retired" | while IFS='	' read -r p gitfile; do
 		[ -z "$p" ] || (cd "$p" && { [ -e .git ] || printf '%s\n' "$gitfile" >.git; } && git $safe read-tree -u --reset HEAD) </dev/null
 	done
-	return 1
+	return $failure
 }
 `
 

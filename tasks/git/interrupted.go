@@ -12,13 +12,20 @@ import (
 // marker is relative to the repository. Its name has the version of the format.
 const marker = ".git/hrun-checkout-1"
 
-// marked runs a checkout of the commit. If git refuses, it has changed nothing, so no marker stays.
+// setBase sets $base to the commit of HEAD, or to the empty tree.
+const setBase = `base=$(g rev-parse --verify -q HEAD || g hash-object -t tree /dev/null) || exit
+`
+
+// marked runs a checkout of the commit. The marker vouches that the files which the commit adds are git's own.
+// So there is none if a dry run finds others in their place, and none stays if git has refused.
 func marked(commit string, checkout sh.Script) sh.Script {
-	return `{ echo ` + sh.Word(commit) + ` >` + marker + ` || exit
-` + atomicwrite.Sync + ` ` + marker + ` 2>/dev/null
+	return `{ ` + setBase + `rm -f ` + marker + ` || exit
+if g update-index -q --refresh && g read-tree -n -u -m "$base" ` + sh.Word(commit) + `; then
+	echo ` + sh.Word(commit) + ` >` + marker + ` && ` + atomicwrite.Sync + ` ` + marker + `
+fi >/dev/null 2>&1
 ` + checkout + `
 status=$?
-if [ $status = 0 ] || { [ $status = 1 ] && g diff --quiet --ignore-submodules=all HEAD -- 2>/dev/null; }; then rm -f ` + marker + `; fi
+if [ $status = 0 ] || { [ $status -le 128 ] && g diff --quiet --ignore-submodules=all "$base" --; }; then rm -f ` + marker + `; fi
 [ $status = 0 ]; }`
 }
 
@@ -31,7 +38,7 @@ if [ $status = 0 ] || { [ $status = 1 ] && g diff --quiet --ignore-submodules=al
 //
 // The last is input for git update-index --index-info, except that a file which is cut off has "cut" for its mode.
 const halfDone = `list() { g -c core.quotePath=false "$@"; }
-edited() { list diff --name-status --no-renames --ignore-submodules=all "$base" --; }
+edited() { list diff --name-status --no-renames --ignore-submodules=all "$@" "$base" --; }
 on_index() (
 	temporary=$(mktemp -d) || exit
 	trap 'rm -rf "$temporary"' EXIT
@@ -64,27 +71,27 @@ half_done() (
 )
 `
 
-// findHalfDone follows the status in $l. If a checkout was interrupted, it says so, and leaves only other edits
-// there. It defines "unreached", which drops the lines that end with a path of that checkout.
-const findHalfDone = `unreached() { cat; }
-if [ -f ` + marker + ` ]; then
+// findHalfDone follows the status in $l. If a checkout was interrupted, it says so, and prints the other edits
+// and the untracked files that are in the way of going back. It then empties $l.
+const findHalfDone = `if [ -f ` + marker + ` ]; then
+	echo interrupted
 	base=HEAD
-	` + halfDone + `reached=$(half_done) || exit
-	if [ -n "$reached" ]; then
-		echo interrupted
-		unreached() {
-			{ printf '%s\n' "$reached" ''; cat; } | awk -F '\t' '!NF { rest = 1; next } !rest { reached[$NF] = 1 } !($NF in reached)'
-		}
-		l=$(edited) && l=$(printf '%s\n' "$l" | unreached | tr '\t' ' ') || exit
-	fi
+	` + halfDone + `reached=$(half_done) && l=$(edited && edited --cached) && killed=$(list ls-files --killed) || exit
+	unreached() {
+		printf '%s\n' "$reached" next "$1" | awk -F '\t' '
+			!rest { rest = $0 == "next"; reached[$2] = 1; next }
+			NF && !reached[$NF]++ && n++ < 10' | tr '\t' ' '
+	}
+	unreached "$l" | sed 's/^/dirty /'
+	unreached "$killed" | sed 's/^/obstacle /'
+	l=
 fi
 `
 
 // takeBack returns the paths of an interrupted checkout to HEAD. It describes them to git in a temporary index, so
 // that git still refuses to overwrite anything else, and so that it can itself be interrupted.
 const takeBack = `if [ -f ` + marker + ` ]; then
-	base=$(g rev-parse --verify -q HEAD || g hash-object -t tree /dev/null) || exit
-	` + halfDone + `reached=$(half_done) || exit
+	` + setBase + halfDone + `reached=$(half_done) || exit
 	restore() {
 		printf '%s\n' "$reached" | while IFS='	' read -r entry file; do
 			case $entry in cut*) rm -f "./$file" || exit ;; esac

@@ -142,3 +142,66 @@ func TestInterruptedCloneInPlace(t *testing.T) {
 		wantCommit(t, c, newer, "")
 	})
 }
+
+func TestRefusedCheckoutIsNoInterruption(t *testing.T) {
+	for name, prepare := range map[string]sh.Script{
+		"untracked": `echo mine >y`,
+		"ignored":   `echo mine >y && echo y >.git/info/exclude`,
+		"locked":    `: >.git/index.lock`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			each(t, func(t *testing.T, h *taskstest.Host, c git.Checkout, _, _ string) {
+				releases(t, h)
+				run(t, h.Root, "init", "-q", c.Path)
+				put(t, c.Path+"/f", "1") // as in the commit
+				h.Run(sh.Cmd("cd", c.Path) + " && " + prepare)
+				for range 2 {
+					_, r := h.Apply(c)
+					if r.Status == 0 || read(t, c.Path+"/f") != "1" {
+						t.Errorf("got %+v", r)
+					}
+					h.Run(sh.Cmd("rm", "-f", c.Path+"/.git/index.lock"))
+				}
+			})
+		})
+	}
+}
+
+func TestWhatStandsInTheWayOfGoingBack(t *testing.T) {
+	for want, edit := range map[string]sh.Script{
+		"in the way of tracked ones: e-was-file/db;": `echo db >.git/info/exclude && echo mine >e-was-file/db`,
+		"would be lost: M same;":                     `echo mine >same && git add same && echo old >same`,
+	} {
+		each(t, func(t *testing.T, h *taskstest.Host, c git.Checkout, _, _ string) {
+			older, newer := releases(t, h)
+			c.Version = older
+			applied(t, h, c, 1)
+			c.Version = newer
+			interrupt(t, h, c, "m.stop")
+			h.Run(sh.Cmd("cd", c.Path) + " && " + edit)
+			_, err := h.Plan(c)
+			if !strings.Contains(fmt.Sprint(err), want) {
+				t.Errorf("got %v, want %q", err, want)
+			}
+		})
+	}
+}
+
+func TestRepairByHandEndsAnInterruption(t *testing.T) {
+	each(t, func(t *testing.T, h *taskstest.Host, c git.Checkout, _, _ string) {
+		older, newer := releases(t, h)
+		c.Version = older
+		applied(t, h, c, 1)
+		c.Version = newer
+		interrupt(t, h, c, "m.stop")
+		run(t, c.Path, "reset", "-q", "--hard")
+		run(t, c.Path, "clean", "-qdf")
+		c.Version = older
+		applied(t, h, c, 1)
+		put(t, c.Path+"/y", "")
+		_, err := h.Plan(c)
+		if _, dirty := errors.AsType[*git.DirtyError](err); !dirty {
+			t.Errorf("got %v", err)
+		}
+	})
+}

@@ -64,7 +64,7 @@ fi
 case $r in *"$h"*) ;; *) ` + localCommits("") + ` ;; esac`
 	if c.Force {
 		obstacles = `
-[ -z "$l" ] || g -c core.quotePath=false ls-files --killed | unreached | head -n 10 | sed 's/^/obstacle /'`
+[ -z "$l" ] || g ls-files --killed | head -n 10 | sed 's/^/obstacle /'`
 	}
 	submodules := sh.Script("")
 	if c.Submodules {
@@ -81,7 +81,7 @@ l=$(g submodule -q foreach --recursive ` + sh.Word(string(c.inSubmodule())) + `)
 if [ -L `+sh.Word(c.Path)+` ]; then `+safelink.Followed(sh.Word(c.Path))+` || exit 0; fi
 `+inRepository(c.Path)+`if [ ! -d .git ] || [ -L .git ]; then
 	l=$(ls -A) || exit
-	if [ -n "$l" ]; then echo occupied; else echo empty; fi
+	if [ -n "$l" ]; then echo occupied; elif [ -O . ]; then echo empty; else echo 'empty, of another owner'; fi
 	exit
 fi
 h=$(g rev-parse --git-dir) || exit
@@ -135,6 +135,7 @@ fi` + local
 type state struct {
 	path       string // the resolved path of the directory
 	absent     bool
+	lostMode   string            // of an empty directory that gets another owner
 	refs       map[string]string // remote refs and their commits
 	failed     []string          // errors from querying the remote
 	origin     bool              // the origin matches URL
@@ -173,6 +174,9 @@ func (c Checkout) parse(got string) (state, error) {
 			return s, &file.KindError{Path: c.Path, Is: "a directory that is neither empty nor a repository"}
 		case line == "empty":
 			s.absent = true
+		case line == "empty, of another owner":
+			s.absent = true
+			s.lostMode, _, _ = strings.Cut(strings.TrimPrefix(head, "directory "), " ")
 		case line == "repository":
 		case word == "remote":
 			commit, ref, _ := strings.Cut(value, "\t")

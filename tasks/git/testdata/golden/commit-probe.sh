@@ -109,7 +109,7 @@ done
 fi && GIT_CEILING_DIRECTORIES=$(cd -P .. && pwd -P) && export GIT_CEILING_DIRECTORIES || exit
 if [ ! -d .git ] || [ -L .git ]; then
 	l=$(ls -A) || exit
-	if [ -n "$l" ]; then echo occupied; else echo empty; fi
+	if [ -n "$l" ]; then echo occupied; elif [ -O . ]; then echo empty; else echo '\''empty, of another owner'\''; fi
 	exit
 fi
 h=$(g rev-parse --git-dir) || exit
@@ -117,11 +117,11 @@ echo repository
 if [ "$(g config --get remote.origin.url)" = git@example.org:app.git ]; then echo '\''origin same'\''; else echo '\''origin other'\''; fi
 if h=$(g rev-parse --verify -q HEAD); then echo "head $h"; else exit 0; fi
 l=$(g status --porcelain --untracked-files=no --ignore-submodules=all) || exit
-unreached() { cat; }
 if [ -f .git/hrun-checkout-1 ]; then
+	echo interrupted
 	base=HEAD
 	list() { g -c core.quotePath=false "$@"; }
-edited() { list diff --name-status --no-renames --ignore-submodules=all "$base" --; }
+edited() { list diff --name-status --no-renames --ignore-submodules=all "$@" "$base" --; }
 on_index() (
 	temporary=$(mktemp -d) || exit
 	trap '\''rm -rf "$temporary"'\'' EXIT
@@ -152,17 +152,18 @@ half_done() (
 		fi
 	done
 )
-reached=$(half_done) || exit
-	if [ -n "$reached" ]; then
-		echo interrupted
-		unreached() {
-			{ printf '\''%s\n'\'' "$reached" '\'''\''; cat; } | awk -F '\''\t'\'' '\''!NF { rest = 1; next } !rest { reached[$NF] = 1 } !($NF in reached)'\''
-		}
-		l=$(edited) && l=$(printf '\''%s\n'\'' "$l" | unreached | tr '\''\t'\'' '\'' '\'') || exit
-	fi
+reached=$(half_done) && l=$(edited && edited --cached) && killed=$(list ls-files --killed) || exit
+	unreached() {
+		printf '\''%s\n'\'' "$reached" next "$1" | awk -F '\''\t'\'' '\''
+			!rest { rest = $0 == "next"; reached[$2] = 1; next }
+			NF && !reached[$NF]++ && n++ < 10'\'' | tr '\''\t'\'' '\'' '\''
+	}
+	unreached "$l" | sed '\''s/^/dirty /'\''
+	unreached "$killed" | sed '\''s/^/obstacle /'\''
+	l=
 fi
 [ -z "$l" ] || printf '\''%s\n'\'' "$l" | head -n 10 | sed '\''s/^/dirty /'\''
-[ -z "$l" ] || g -c core.quotePath=false ls-files --killed | unreached | head -n 10 | sed '\''s/^/obstacle /'\''
+[ -z "$l" ] || g ls-files --killed | head -n 10 | sed '\''s/^/obstacle /'\''
 l=$(g submodule status --recursive) || exit
 printf '\''%s\n'\'' "$l" | sed -n '\''s/^[-+U]//p'\'' | head -n 10 | sed '\''s/^/submodule /'\''
 l=$(g submodule -q foreach --recursive '\''l=$(git status --porcelain --untracked-files=no --ignore-submodules=all) || exit
