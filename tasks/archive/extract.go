@@ -158,9 +158,11 @@ func (x Extracted) room() sh.Script {
 	while [ "$rest" != "${rest#*/}" ]; do
 		parent=$parent/${rest%%/*} rest=${rest#*/}
 		[ ! -d "./$n$parent" ] || continue
-		mkdir "./$n$parent" && was=$(stat -c '%u:%g %a' "../$n$parent") || exit
+		mkdir "./$n$parent" || exit
+		[ ! -L "../$n$parent" ] || continue
+		was=$(stat -c '%u:%g %a' "../$n$parent") || exit
 		[ "$(stat -c %u:%g "./$n$parent")" = "${was% *}" ] || chown "${was% *}" "./$n$parent" || [ "$(id -u)" != 0 ] || exit
-		chmod g-s "./$n$parent" && chmod "${was#* }" "./$n$parent" && chmod u+rwx "./$n$parent" || exit
+		chmod g-s "./$n$parent" && chmod "${was#* }" "./$n$parent" || exit
 	done
 	rm -rf "./$n/$k" || exit`))
 }

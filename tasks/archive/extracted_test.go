@@ -260,6 +260,20 @@ chown 1:2 var && chown 3:4 'var/my db' bin && chmod 2750 var && chmod 700 'var/m
 	})
 }
 
+func TestLinkAboveAKeptPathLendsNoMode(t *testing.T) {
+	each(t, func(t *testing.T, h *taskstest.Host) {
+		x := archive.Extracted{Source: h.Root + "/a.tgz", Into: h.Root + "/app", Strip: 1, Keep: []string{"var/db"}, Force: true}
+		put(t, x.Source, tarball(t, "gzip", release("1")...))
+		put(t, h.Root+"/outside/db", nil)
+		h.Run(`cd "$ROOT" && mkdir app && ln -s ../outside app/var`)
+		applied(t, h, x)
+		got := h.Run(sh.Cmd("stat", "-c", "%a", x.Into+"/var")).Stdout
+		if got != "755\n" {
+			t.Errorf("the mode is %q", got)
+		}
+	})
+}
+
 // Check mode also finds a mistake in the archive, if the member names show it.
 func TestPreview(t *testing.T) {
 	each(t, func(t *testing.T, h *taskstest.Host) {
