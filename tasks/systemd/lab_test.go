@@ -105,6 +105,10 @@ printf '[Service]\nType=oneshot\nExecStart=/bin/grep -q good /etc/db-disk\n' >di
 	b.fails(t, set("disk", "bad"), "db@main")
 	b.passes(t, set("disk", "good"))
 	b.wantState(t, "db@main", "active")
+
+	b.Sh("box", `echo ConditionPathExists=!/etc/db-off >>/lib/systemd/system/db@main.service.d/disk.conf && systemctl daemon-reload`)
+	b.passes(t, set("off", ""))
+	b.wantState(t, "db@main", "inactive")
 }
 
 func (b box) testTimers(t *testing.T) {

@@ -31,7 +31,7 @@ done`
 }
 
 // showPart sets $facts to the properties of $part.
-const showPart sh.Script = `facts=$(systemctl show -p LoadState,Type,ActiveState,SubState,Result,ActiveEnterTimestampMonotonic -- "$part") || exit 2`
+const showPart sh.Script = `facts=$(systemctl show -p LoadState,Type,ActiveState,SubState,Result,ActiveEnterTimestampMonotonic,ConditionTimestampMonotonic -- "$part") || exit 2`
 
 // eachPart runs body for each $part in $parts that is not masked or gone, with
 // its $facts. systemctl quotes a name that has a backslash.
@@ -60,28 +60,38 @@ const (
 	takenDown sh.Script = partDown + ` && [ -f ` + partNote + ` ] && read -r noted <` + partNote + ` && [ "$noted" = "$outage" ]`
 )
 
-// chooseParts sets $watched to the parts that must be up after a handler.
+// lastAttempt sets $attempt to the time at which systemd last tried to start the part. That is 0 if it has
+// forgotten the part, and does not change if a dependency fails.
+const lastAttempt sh.Script = `attempt=${facts#*ConditionTimestampMonotonic=} && attempt=${attempt%%[!0-9]*}`
+
+// chooseParts sets $watched to the parts that must be up after a handler, each as ATTEMPT/PART.
 func chooseParts(unit string) sh.Script {
 	return "s=$(" + sh.Cmd("systemctl", "show", "-p", "Id,ConsistsOf", unit) + ") || exit\n" + cutParts() + "\nwatched=\n" +
 		eachPart(`case $facts in *ActiveState=active*|*ActiveState=reloading*) ;; *) `+takenDown+` || continue ;; esac
-	watched="$watched $part"`)
+	`+lastAttempt+`
+	watched="$watched $attempt/$part"`)
 }
 
 // survivingParts waits up to two minutes for the jobs of the parts in $watched, and
-// fails if one is down. As in [Unit.watch], a service that does not report when it
-// is ready gets a second to fail.
+// fails if one is down. An inactive one passes if systemd has tried to start it, since
+// it has then finished or has an unmet condition. As in [Unit.watch], a service that
+// does not report when it is ready gets a second to fail.
 func survivingParts(unit string) sh.Script {
 	return `n=0 unsure= down=
-for part in $watched; do
+for entry in $watched; do
+	part=${entry#*/}
 	while [ $n -lt 600 ] && job=$(systemctl show --value -p Job -- "$part") && [ -n "$job" ]; do
 		sleep 0.2; n=$((n+1))
 	done
 	case $(systemctl show --value -p Type -- "$part") in simple|exec|idle) unsure=yes ;; esac
 done
 [ -z "$unsure" ] || sleep 1
-for part in $watched; do
+ended() { case $outage:$attempt in stopped*:0 | stopped*:"${entry%%/*}") false ;; stopped*) ;; *) false ;; esac; }
+for entry in $watched; do
+	part=${entry#*/}
 	` + showPart + `
-	if ` + partDown + `; then
+	` + lastAttempt + `
+	if ` + partDown + ` && ! ended; then
 		down=yes
 		case $outage in
 		stopped*) problem="has stopped; start it, or accept that by removing "` + partNote + ` ;;

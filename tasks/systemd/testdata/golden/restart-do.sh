@@ -31,14 +31,15 @@ esac
 watched=
 for listed in $parts; do
 	case $listed in \"*) eval "part=$listed" ;; *) part=$listed ;; esac
-	facts=$(systemctl show -p LoadState,Type,ActiveState,SubState,Result,ActiveEnterTimestampMonotonic -- "$part") || exit 2
+	facts=$(systemctl show -p LoadState,Type,ActiveState,SubState,Result,ActiveEnterTimestampMonotonic,ConditionTimestampMonotonic -- "$part") || exit 2
 	case $facts in *LoadState=loaded*) ;; *) continue ;; esac
 	case $facts in *ActiveState=active*|*ActiveState=reloading*) ;; *) {
 		outage=${facts#*ActiveEnterTimestampMonotonic=}
 		outage=${outage%%[[:cntrl:]]*}
 		case $facts in *ActiveState=failed*) ;; *ActiveState=inactive*) outage="stopped $outage" ;; *Result=success*) false ;; *SubState=auto-restart*) ;; *) false ;; esac
 	} && [ -f "$hrun_state/failed-part-1-$part" ] && read -r noted <"$hrun_state/failed-part-1-$part" && [ "$noted" = "$outage" ] || continue ;; esac
-	watched="$watched $part"
+	attempt=${facts#*ConditionTimestampMonotonic=} && attempt=${attempt%%[!0-9]*}
+	watched="$watched $attempt/$part"
 done
 } &&
 { began=$(date +%s)
@@ -61,20 +62,24 @@ esac
 fi
 } &&
 { n=0 unsure= down=
-for part in $watched; do
+for entry in $watched; do
+	part=${entry#*/}
 	while [ $n -lt 600 ] && job=$(systemctl show --value -p Job -- "$part") && [ -n "$job" ]; do
 		sleep 0.2; n=$((n+1))
 	done
 	case $(systemctl show --value -p Type -- "$part") in simple|exec|idle) unsure=yes ;; esac
 done
 [ -z "$unsure" ] || sleep 1
-for part in $watched; do
-	facts=$(systemctl show -p LoadState,Type,ActiveState,SubState,Result,ActiveEnterTimestampMonotonic -- "$part") || exit 2
+ended() { case $outage:$attempt in stopped*:0 | stopped*:"${entry%%/*}") false ;; stopped*) ;; *) false ;; esac; }
+for entry in $watched; do
+	part=${entry#*/}
+	facts=$(systemctl show -p LoadState,Type,ActiveState,SubState,Result,ActiveEnterTimestampMonotonic,ConditionTimestampMonotonic -- "$part") || exit 2
+	attempt=${facts#*ConditionTimestampMonotonic=} && attempt=${attempt%%[!0-9]*}
 	if {
 		outage=${facts#*ActiveEnterTimestampMonotonic=}
 		outage=${outage%%[[:cntrl:]]*}
 		case $facts in *ActiveState=failed*) ;; *ActiveState=inactive*) outage="stopped $outage" ;; *Result=success*) false ;; *SubState=auto-restart*) ;; *) false ;; esac
-	}; then
+	} && ! ended; then
 		down=yes
 		case $outage in
 		stopped*) problem="has stopped; start it, or accept that by removing ""$hrun_state/failed-part-1-$part" ;;
