@@ -24,7 +24,7 @@ import (
 
 // In these tests, a run reads the members of host a and adds bob to them. In between, another one may add alice.
 
-const premiseChanged = "another run has worked on the host since this one read it"
+const premiseChanged = "another run may have worked on the host since this one read it"
 
 // members returns a lab with the hosts a and b. An earlier run has left its line in the lock of a.
 func members(t *testing.T) *lab {

@@ -177,7 +177,7 @@ func (h *Host) confirmOrFail(ctx context.Context) {
 	}
 }
 
-var errPremiseChanged = errors.New("its value has changed, and another run has worked on the host since this one read it; run again to use the new value")
+var errPremiseChanged = errors.New("its value has changed, and another run may have worked on the host since this one read it; run again to use the new value")
 
 // confirmPremises is [Fleet.ConfirmPremises] for one host, which is connected. A value that differs is
 // reported once, and stays in doubt.

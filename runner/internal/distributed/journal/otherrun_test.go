@@ -79,7 +79,7 @@ func testOldValueIsRefused(t *testing.T, read reading) {
 		e.Dies = func(queue string, page int) bool { return queue == "b" && page == last && !died.Swap(true) }
 		got := l.run(e.Client(t.Context()), s)
 		members := strings.Join(l.words("b1", "members"), "")
-		refused := got.Status != 0 && got.mentions("another run has worked on the host") && members == "root+alice"
+		refused := got.Status != 0 && got.mentions("another run may have worked on the host") && members == "root+alice"
 		readAgain := died.Load() && got.Status == 0 && members == "root+alice+bob"
 		if !refused && !readAgain {
 			t.Errorf("page %d: got %+v, with %v", last, got, l.files())
