@@ -34,8 +34,8 @@ func (w *World) Check() string {
 // new system has that, or an earlier package, script or service may have made it. If your hosts
 // have it from the start, pass the later task's "after" sample to [World.Prints].
 //
-// A host keeps the releases of a ship.Service for the next run. If it has failed during a new
-// release, and has not returned to an earlier one, a further Apply or Check fails the test.
+// A host keeps the releases of a ship.Service for the next run. If it has failed during an
+// upgrade, and has not rolled back, a further Apply or Check fails the test.
 func (w *World) Apply() string {
 	w.t.Helper()
 	h := &hosts{world: w, memory: w.memory}

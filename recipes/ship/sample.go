@@ -36,10 +36,10 @@ type sampledGuard struct {
 func (g sampledGuard) SampleFact() program.FactSample { return g.sample }
 
 // sampled lets a simulation know the state after a release and after its rollback. Any other failure
-// leaves it unknown, unless the host already has the release.
+// of an upgrade leaves it unknown.
 func (r rollout) sampled(h *recipes.Host, g guard, history []string) sampledGuard {
 	after := map[string]string{r.saveHistory(history).String(): r.printed(history, history)}
-	if !r.isLatest() {
+	if len(r.found.healthy) > 0 && !r.isLatest() {
 		after[g.String()] = ""
 	}
 	play := program.PlayOf(h)

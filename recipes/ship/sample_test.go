@@ -106,6 +106,17 @@ func TestSimulatedHostKeepsItsRelease(t *testing.T) {
 	}
 }
 
+func TestSimulatedFirstReleaseCanBeRepeated(t *testing.T) {
+	world := recipestest.Simulate(t, built(t, shipping(asItIs)))
+	world.Fail("a", healthWait)
+	world.Apply()
+	run := world.Apply()
+	if strings.Count(switches(run), "history") != 2 {
+		t.Errorf("want a healthy release on both hosts:\n%s", run)
+	}
+	wantSwitches(t, world.Apply(), "")
+}
+
 // refusal is a test that records why it has ended.
 type refusal struct {
 	testing.TB
@@ -137,7 +148,6 @@ func TestRunAfterAnUnknownStateIsRefused(t *testing.T) {
 		fails         []string
 		refused       bool
 	}{
-		"first release":    {func(p *recipes.Play) error { return p.On("web", configured("db")) }, shipping(asItIs), []string{healthWait}, true},
 		"failed rollback":  {shipping(asItIs), shipping(upgraded), []string{healthWait, healthWait + " again"}, true},
 		"repeated service": {shipping(asItIs), twice, []string{healthWait}, true},
 		"earlier stage":    {shipping(asItIs), withDatabase, []string{"handler restart db"}, false},
