@@ -11,7 +11,8 @@ import (
 )
 
 // Database is a database. Empty fields get the server's defaults in a new database, and are
-// left alone in an existing one.
+// left alone in an existing one. A database that an interrupted drop has left invalid is an
+// error, except with Absent, which finishes the drop.
 type Database struct {
 	Name  string
 	Owner string // a role
@@ -51,6 +52,9 @@ type foundDatabase struct {
 	Owner, Encoding, Collate, CType, Tablespace string
 	Limit                                       int
 }
+
+// halfDropped is the connection limit by which the server marks a database as invalid.
+const halfDropped = -2
 
 // Validate checks the name and the login.
 func (d Database) Validate() error { return cmp.Or(checkName("database", d.Name), d.Login.validate()) }
@@ -97,6 +101,12 @@ func (d Database) Plan(got string) (c tasks.Change, err error) {
 	}
 	if err == nil && d.Owner != "" && !s.Owner {
 		err = fmt.Errorf("the role %q does not exist", d.Owner)
+	}
+	if err == nil && s.Found != nil && s.Found.Limit == halfDropped {
+		err = obstacle{
+			fmt.Sprintf("the database %q is invalid, because an attempt to drop it was interrupted", d.Name),
+			"finish the drop with Absent or DROP DATABASE, then create the database again or restore a backup",
+		}
 	}
 	return c, err
 }

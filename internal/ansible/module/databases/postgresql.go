@@ -2,6 +2,7 @@ package databases
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -39,6 +40,20 @@ func postgresqlLogin(c *module.Call) postgresql.Login {
 	}
 	c.Bool("trust_input", true) // all input is quoted
 	return l
+}
+
+// lenient is a PostgreSQL task that has no warnings, and ignores what it cannot correct, as in Ansible.
+type lenient struct {
+	original `definition:"instead"`
+}
+
+func (l lenient) Plan(got string) (tasks.Change, error) {
+	c, err := l.original.Plan(got)
+	c.Warning = ""
+	if errors.As(err, new(interface{ Obstacle() })) {
+		return c, nil
+	}
+	return c, err
 }
 
 func pgIdentifier(name string) string { return `"` + strings.ReplaceAll(name, `"`, `""`) + `"` }
@@ -128,7 +143,7 @@ func postgresqlDB(c *module.Call) (module.Result, error) {
 		d.Template = "template1"
 	}
 	const description = "shobj_description(oid, 'pg_database') FROM pg_database WHERE datname"
-	outcomes, err := doEach(c, append([]tasks.Task{d}, comment(c, d.Login, "database", d.Name, description)...)...)
+	outcomes, err := doEach(c, append([]tasks.Task{lenient{d}}, comment(c, d.Login, "database", d.Name, description)...)...)
 	o := outcomes[0]
 	h.add(changes(o, "database"), "CREATE DATABASE", name, owner, template, clause("ENCODING", d.Encoding, pgText),
 		clause("LC_COLLATE", d.Collate, pgText), clause("LC_CTYPE", d.CType, pgText), tablespace, limit)
