@@ -13,8 +13,15 @@ import (
 )
 
 // Grant gives roles privileges on objects, or takes them away. Only what is granted directly
-// counts, not what a role has as a member of another. A missing role or object is an error,
-// also with Absent, where it may be a misspelling. All changes are one transaction.
+// counts: even with Absent or Exact, a role keeps what it may do as a member of another role,
+// through PUBLIC, or as an owner or superuser. A missing role or object is an error, also with
+// Absent, where it may be a misspelling. All changes are one transaction.
+//
+// Only its grantor can revoke a privilege, and a superuser acts as the object's owner. It is an
+// error if a privilege or grant option that has to go was granted by another role.
+//
+// Revoking a privilege that a role has on a table also revokes it on the columns. If the role
+// has it only on columns, it stays, with a warning.
 type Grant struct {
 	Roles      []string // PUBLIC means everyone
 	Privileges []string // such as SELECT, or ALL; none if On is Roles
@@ -24,7 +31,10 @@ type Grant struct {
 	All     bool     // instead of Objects: all tables, sequences, functions or procedures in Schema
 
 	// Future sets the default privileges on objects that are yet to be created. Objects then
-	// lists the roles that create them; none means the role of the login.
+	// lists the roles that create them; none means the role of the login. The defaults of a
+	// schema add to the global ones, which Schema "*" sets, and which let PUBLIC execute functions
+	// and use types at first. Revoking in one leaves the other alone, and warns if that still
+	// gives the privilege.
 	Future bool
 
 	Schema   string // of the objects; empty means public; with Future, "*" means any
@@ -53,6 +63,7 @@ type grantState struct {
 type object struct {
 	Given, SQL string // its name in the task, and in statements
 	Held       []entry
+	Kept       []keptEntry `json:",omitempty"`
 }
 
 type entry struct {
@@ -146,10 +157,10 @@ func (g Grant) String() string {
 // Secrets returns the password of the login.
 func (g Grant) Secrets() []sh.Secret { return []sh.Secret{g.Login.Password} }
 
-// Probe prints the objects, and who has which privileges on them.
+// Probe prints the objects, who has which privileges on them, and any that revoking would miss.
 func (g Grant) Probe() sh.Script {
 	return g.Login.in(g.Database).probe(`json_build_object(
-'objects', (SELECT json_agg(o ORDER BY sql, given) FROM (` + g.objects() + `) o),
+'objects', (SELECT json_agg(to_jsonb(o) - CASE WHEN kept IS NULL THEN 'kept' ELSE '' END ORDER BY sql, given) FROM (` + g.objects() + `) o),
 'roles', (SELECT json_agg(rolname ORDER BY rolname) FROM pg_roles WHERE rolname = ANY (` + array(g.Roles) + `)),
 'all', (SELECT json_agg(privilege_type) FROM aclexplode(acldefault('` + cmp.Or(g.kind().catalog().code, "r") + `', 10)) WHERE grantee = 10),
 'schema', EXISTS (SELECT FROM pg_namespace WHERE nspname = ` + literal(g.schema()) + `))`)
@@ -174,12 +185,13 @@ func (g Grant) Plan(got string) (c tasks.Change, err error) {
 	if err != nil {
 		return c, err
 	}
+	c.Warning, err = g.review(s)
 	var was, want, sql []string
 	for _, o := range s.Objects {
 		for _, role := range g.Roles {
 			role = grantee(role)
 			has := map[string]bool{} // with the grant option or without
-			for _, e := range o.Held {
+			for _, e := range o.revocable() {
 				if e.Role == role {
 					has[e.Privilege] = has[e.Privilege] || e.Option
 				}
@@ -200,7 +212,7 @@ func (g Grant) Plan(got string) (c tasks.Change, err error) {
 	if c.Empty() && g.All {
 		c.Tentative = "the schema may get further objects"
 	}
-	return c, nil
+	return c, err
 }
 
 // missing returns an error for the first thing that the grant names and the server lacks.

@@ -58,18 +58,21 @@ func (g Grant) objects() string {
 	switch {
 	case g.On == Roles:
 		return `SELECT given, quote_ident(given) AS sql, (SELECT json_agg(json_build_object('role', pg_get_userbyid(member),
-  'privilege', '` + member + `', 'option', admin_option) ORDER BY member, admin_option) FROM pg_auth_members WHERE roleid = o.oid) AS held
-  FROM ` + given + ` JOIN pg_roles o ON rolname = given`
+  'privilege', '` + member + `', 'option', admin_option) ORDER BY member, admin_option) FROM pg_auth_members WHERE roleid = o.oid) AS held,
+  ` + g.kept(memberships()) + ` FROM ` + given + ` JOIN pg_roles o ON rolname = given`
 	case g.Future:
-		fallback := "NULL" // the defaults of a schema only add to the global ones
+		defaults := "FROM pg_default_acl WHERE defaclrole = o.oid AND defaclobjtype = '" + c.future + "' AND defaclnamespace "
+		global := "coalesce((SELECT defaclacl " + defaults + "= 0), acldefault('" + c.code + "', o.oid))"
+		// The defaults of a schema only add to the global ones.
+		acl, others := "(SELECT defaclacl "+defaults+"= "+namespace+")", "SELECT "+global+", 'all schemas'::text"
 		if g.everywhere() {
-			namespace, fallback = "0", "acldefault('"+c.code+"', o.oid)"
+			acl, others = global, "SELECT defaclacl, 'the schema ' || defaclnamespace::regnamespace "+defaults+"<> 0"
 		}
 		if len(g.Objects) == 0 {
 			given = "(SELECT current_user::text) u(given)"
 		}
-		return "SELECT given, quote_ident(given) AS sql, " + held("coalesce((SELECT defaclacl FROM pg_default_acl WHERE defaclrole = o.oid AND defaclobjtype = '"+
-			c.future+"' AND defaclnamespace = "+namespace+"), "+fallback+")") + " FROM " + given + " JOIN pg_roles o ON rolname = given"
+		return "SELECT given, quote_ident(given) AS sql, " + held(acl) + ", " + g.kept(entries(others, "false")) +
+			" FROM " + given + " JOIN pg_roles o ON rolname = given"
 	}
 	name, owner := c.prefix+"name", c.prefix+"owner"
 	if g.On == Databases {
@@ -85,7 +88,12 @@ func (g Grant) objects() string {
 			match = "o.oid = to_regprocedure(" + schema + " || quote_ident(split_part(given, '(', 1)) || substring(given from '[(].*'))"
 		}
 	}
-	columns := sql + " AS sql, " + held("coalesce("+c.prefix+"acl, acldefault('"+c.code+"', "+owner+"))")
+	acl := "coalesce(" + c.prefix + "acl, acldefault('" + c.code + "', " + owner + "))"
+	lists := "SELECT " + acl + ", NULL::text"
+	if c.table == "pg_class" {
+		lists += " UNION ALL SELECT attacl, quote_ident(attname) FROM pg_attribute WHERE attrelid = o.oid AND NOT attisdropped"
+	}
+	columns := sql + " AS sql, " + held(acl) + ", " + g.kept(entries(lists, otherGrantor(owner)))
 	if g.All {
 		return "SELECT " + name + "::text AS given, " + columns + " FROM " + c.table + " o WHERE " + c.filter
 	}

@@ -255,7 +255,7 @@ func userPrivileges(c *module.Call, r postgresql.Role) (grants []tasks.Task) {
 		} else {
 			g.Objects, g.Privileges = []string{table}, params(privileges)
 		}
-		grants = append(grants, g)
+		grants = append(grants, lenient{g})
 	}
 	return grants
 }

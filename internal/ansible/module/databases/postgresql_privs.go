@@ -56,7 +56,7 @@ func postgresqlPrivs(c *module.Call) (module.Result, error) {
 	var work []tasks.Task
 	var sql []string
 	for _, g := range all {
-		work, sql = append(work, g), append(sql, spell(g)...)
+		work, sql = append(work, lenient{g}), append(sql, spell(g)...)
 	}
 	_, err = do(c, work...)
 	return history{strings.Join(sql, "\n")}.in(module.Result{}, "queries", err)
@@ -151,7 +151,7 @@ func postgresqlMembership(c *module.Call) (module.Result, error) {
 	grant := postgresql.Grant{On: postgresql.Roles, Objects: groups, Roles: members, Absent: state == "absent", Login: l}
 	all := []tasks.Task{memberships(l, members)}
 	if len(groups) > 0 && len(members) > 0 {
-		all = append(all, grant)
+		all = append(all, lenient{grant})
 	}
 	outcomes, err := doEach(c, all...)
 	if err != nil {
@@ -172,9 +172,9 @@ func postgresqlMembership(c *module.Call) (module.Result, error) {
 		for _, group := range had[member] {
 			if state == "exact" && !slices.Contains(groups, group) {
 				note(revoked, "REVOKE", "FROM", group, member)
-				surplus = append(surplus, postgresql.Grant{
+				surplus = append(surplus, lenient{postgresql.Grant{
 					On: postgresql.Roles, Objects: []string{group}, Roles: []string{member}, Absent: true, Login: l,
-				})
+				}})
 			}
 		}
 	}
