@@ -42,14 +42,18 @@ func postgresqlLogin(c *module.Call) postgresql.Login {
 	return l
 }
 
-// lenient is a PostgreSQL task that has no warnings, and ignores what it cannot correct, as in Ansible.
+// lenient is a PostgreSQL task that ignores what it cannot correct, as in Ansible. It only warns of a
+// privilege that stays on a column, since Ansible would revoke that.
 type lenient struct {
 	original `definition:"instead"`
 }
 
 func (l lenient) Plan(got string) (tasks.Change, error) {
 	c, err := l.original.Plan(got)
-	c.Warning = ""
+	g, isGrant := l.original.(postgresql.Grant)
+	if !isGrant || g.Future {
+		c.Warning = ""
+	}
 	if errors.As(err, new(interface{ Obstacle() })) {
 		return c, nil
 	}

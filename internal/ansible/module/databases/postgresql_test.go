@@ -25,9 +25,12 @@ GRANT SELECT ON t TO lead WITH GRANT OPTION; GRANT SELECT, INSERT, UPDATE (i) ON
 	h.Expect("postgresql_user", args{"db": "postgres", "name": "bob", "priv": "t:SELECT", "state": "absent", "fail_on_user": false}, want{"changed": false})
 
 	g := postgresql.Grant{Roles: []string{"bob"}, Privileges: []string{"UPDATE"}, Objects: []string{"t"}, Absent: true, Login: postgresql.Login{User: "postgres"}}
-	own, _ := h.Plan(g)
-	c, err := h.Plan(lenient{g})
-	if own.Warning == "" || c.Warning != "" || err != nil {
-		t.Errorf("the task warns %q, and the module %q, with the error %v", own.Warning, c.Warning, err)
+	future := postgresql.Grant{Roles: []string{"PUBLIC"}, Privileges: []string{"EXECUTE"}, On: postgresql.Functions, Future: true, Absent: true, Login: g.Login}
+	for _, grant := range []postgresql.Grant{g, future} {
+		own, _ := h.Plan(grant)
+		c, err := h.Plan(lenient{grant})
+		if own.Warning == "" || (c.Warning == "") != grant.Future || err != nil {
+			t.Errorf("%s warns %q, and the module %q, with the error %v", grant, own.Warning, c.Warning, err)
+		}
 	}
 }
