@@ -95,7 +95,7 @@ func TestInterruptedWrite(t *testing.T) {
 		applied(t, h, c, 1)
 		c.Version = newer
 		interrupt(t, h, c, "m.stop")
-		put(t, c.Path+"/.git/hrun-checkout-1", newer+"\n") // later releases must read this format
+		put(t, c.Path+"/.git/hrun-checkout-1", older+" "+newer+"\n") // later releases must read this format
 		put(t, c.Path+"/m.stop", strings.Repeat("\x00", 4096))
 		put(t, c.Path+"/x-new", "")
 		applied(t, h, c, 1)
@@ -147,7 +147,8 @@ func TestRefusedCheckoutIsNoInterruption(t *testing.T) {
 	for name, prepare := range map[string]sh.Script{
 		"untracked": `echo mine >y`,
 		"ignored":   `echo mine >y && echo y >.git/info/exclude`,
-		"locked":    `: >.git/index.lock`,
+		"staged":    `echo mine >y && echo y >.git/info/exclude && git add .`,
+		"locked":    `: >.git/index.lock && : >y`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			each(t, func(t *testing.T, h *taskstest.Host, c git.Checkout, _, _ string) {
@@ -185,6 +186,39 @@ func TestWhatStandsInTheWayOfGoingBack(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestFailedUpdate(t *testing.T) {
+	each(t, func(t *testing.T, h *taskstest.Host, c git.Checkout, _, _ string) {
+		applied(t, h, c, 1)
+		_, newer := releases(t, h) // it only adds files
+		change, _ := h.Plan(c)
+		const outage = `export GIT_CONFIG_COUNT=3
+export GIT_CONFIG_KEY_0=filter.stop.smudge GIT_CONFIG_VALUE_0='[ %f != m.stop ] && cat'
+export GIT_CONFIG_KEY_1=filter.stop.required GIT_CONFIG_VALUE_1=true
+export GIT_CONFIG_KEY_2=filter.stop.clean GIT_CONFIG_VALUE_2=cat
+`
+		r := h.Run(outage + change.Script())
+		if r.Status == 0 || read(t, c.Path+"/0.stop") != "new\n" {
+			t.Fatalf("git has not stopped halfway: %+v", r)
+		}
+		h.Shell.Env = append(h.Shell.Env, "TMPDIR="+h.Root+"/missing")
+		applied(t, h, c, 1)
+		wantCommit(t, c, newer, "")
+	})
+}
+
+func TestMarkerOfAnotherCommitIsIgnored(t *testing.T) {
+	each(t, func(t *testing.T, h *taskstest.Host, c git.Checkout, _, second string) {
+		older, newer := releases(t, h)
+		applied(t, h, c, 1)
+		c.Version = second
+		applied(t, h, c, 1)
+		put(t, c.Path+"/.git/hrun-checkout-1", older+" "+newer+"\n")
+		put(t, c.Path+"/x-new", "new\n")
+		applied(t, h, c, 1)
+		wantCommit(t, c, second, "?? x-new")
+	})
 }
 
 func TestRepairByHandEndsAnInterruption(t *testing.T) {

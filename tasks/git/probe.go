@@ -5,6 +5,7 @@ import (
 	"path"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
 	"github.com/hrun-dev/hrun/internal/script/runas"
 	"github.com/hrun-dev/hrun/internal/script/safelink"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -81,7 +82,7 @@ l=$(g submodule -q foreach --recursive ` + sh.Word(string(c.inSubmodule())) + `)
 if [ -L `+sh.Word(c.Path)+` ]; then `+safelink.Followed(sh.Word(c.Path))+` || exit 0; fi
 `+inRepository(c.Path)+`if [ ! -d .git ] || [ -L .git ]; then
 	l=$(ls -A) || exit
-	if [ -n "$l" ]; then echo occupied; elif [ -O . ]; then echo empty; else echo 'empty, of another owner'; fi
+	if [ -n "$l" ]; then echo occupied; elif [ -O . ] || `+atomicwrite.MountedAt(c.Path)+`; then echo empty; else echo 'empty, of another owner'; fi
 	exit
 fi
 h=$(g rev-parse --git-dir) || exit

@@ -109,7 +109,9 @@ done
 fi && GIT_CEILING_DIRECTORIES=$(cd -P .. && pwd -P) && export GIT_CEILING_DIRECTORIES || exit
 if [ ! -d .git ] || [ -L .git ]; then
 	l=$(ls -A) || exit
-	if [ -n "$l" ]; then echo occupied; elif [ -O . ]; then echo empty; else echo '\''empty, of another owner'\''; fi
+	if [ -n "$l" ]; then echo occupied; elif [ -O . ] || (while read -r _ _ _ _ at _; do
+	case $at in /srv/app) exit 0 ;; esac
+done </proc/self/mountinfo; exit 1); then echo empty; else echo '\''empty, of another owner'\''; fi
 	exit
 fi
 h=$(g rev-parse --git-dir) || exit
@@ -119,11 +121,11 @@ if h=$(g rev-parse --verify -q HEAD); then echo "head $h"; else exit 0; fi
 l=$(g status --porcelain --untracked-files=no --ignore-submodules=all) || exit
 if [ -f .git/hrun-checkout-1 ]; then
 	echo interrupted
-	base=HEAD
-	list() { g -c core.quotePath=false "$@"; }
+	base=$(g rev-parse --verify -q HEAD || g hash-object -t tree /dev/null) || exit
+list() { g -c core.quotePath=false "$@"; }
 edited() { list diff --name-status --no-renames --ignore-submodules=all "$@" "$base" --; }
 on_index() (
-	temporary=$(mktemp -d) || exit
+	temporary=$(mktemp -d 2>/dev/null || mktemp -d "$PWD/.git/hrun-XXXXXX") || exit
 	trap '\''rm -rf "$temporary"'\'' EXIT
 	export GIT_INDEX_FILE="$temporary/index"
 	g read-tree "$1" && eval "$2"
@@ -133,7 +135,7 @@ cut_off() {
 	g cat-file blob "$1" 2>/dev/null | head -c $size | cmp -s - "$file"
 }
 half_done() (
-	read -r to <.git/hrun-checkout-1 && g cat-file -e "$to^{commit}" 2>/dev/null || exit 0
+	read -r from to <.git/hrun-checkout-1 && [ "$from" = "$base" ] && g cat-file -e "$to^{commit}" 2>/dev/null || exit 0
 	old=$(edited) && new=$(on_index "$to" '\''g update-index -q --refresh && list diff-files --name-status'\'') &&
 	changes=$(list diff-tree -r --ignore-submodules=all "$base" "$to") || exit
 	printf '\''%s\n'\'' "$old" next "$new" next "$changes" | awk -F '\''\t'\'' '\''
