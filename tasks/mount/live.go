@@ -19,7 +19,7 @@ func (m Mount) planLive(s state, old string) (c tasks.Change, err error) {
 	if m.waits(s) {
 		return c, nil
 	}
-	if len(s.live) > 0 && m.fits(s) && m.changesRecursion(s.fstab) {
+	if len(s.live) > 0 && m.fits(s) && m.becomesRecursive(s) {
 		c.Differ("options", m.find(s.fstab)[3], m.options(), m.replace(s.live[len(s.live)-1]))
 		return c, nil
 	}
@@ -49,14 +49,11 @@ func (m Mount) planLive(s state, old string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// changesRecursion reports whether fstab has bind where rbind is wanted, or the reverse. A remount ignores that.
-func (m Mount) changesRecursion(table string) bool {
-	f := m.find(table)
-	if f == nil || m.State != Mounted {
-		return false
-	}
-	was := Mount{Options: strings.Split(f[3], ",")}
-	return was.bind() && m.bind() && has(was.Options, "rbind") != has(m.Options, "rbind")
+// becomesRecursive reports whether fstab has a plain bind mount, and that hides mounts which rbind would show.
+// A remount does not add them.
+func (m Mount) becomesRecursive(s state) bool {
+	f := m.find(s.fstab)
+	return s.hides && m.State == Mounted && f != nil && has(strings.Split(f[3], ","), "bind")
 }
 
 // makePlace creates the mount point and its parents, without following links.
@@ -278,6 +275,7 @@ type state struct {
 	helper bool    // a program such as mount.glusterfs mounts the wanted type
 	live   []entry // what is mounted at the path, the topmost last
 	bound  bool    // the source and the path are the same directory
+	hides  bool    // with rbind: only the source has mounts below it
 	place  string  // what is at the path if nothing is mounted there
 	fstab  string
 
@@ -307,6 +305,8 @@ func (m Mount) parse(got string) (s state, err error) {
 			s.lacking = true
 		case "bound":
 			s.bound = true
+		case "hides":
+			s.hides = true
 		case "place":
 			s.place = detail
 		case "mount":

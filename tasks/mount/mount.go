@@ -45,7 +45,8 @@ const (
 // compared. Inherently read-only file systems, such as ISO images, do not need
 // ro. The kernel reports other options inconsistently, so only the tmpfs size,
 // btrfs subvolume and overlay directories are compared. With rbind, flags such
-// as ro do not apply to the mounts below Path.
+// as ro do not apply to the mounts below Path, and a change to bind leaves those
+// until the next boot.
 //
 // If /etc/fstab has different options, they are assumed to be in effect, and
 // the file system is remounted. It is unmounted first if a remount would ignore

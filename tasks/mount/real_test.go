@@ -109,6 +109,11 @@ func TestBindBecomesRecursive(t *testing.T) {
 				t.Errorf("%s with %s: the inner mount is visible: %t", how, kind, visible)
 			}
 		}
+		h.Run(`sed -i s/rbind/bind/ "$ROOT/etc/fstab"`) // as after an interruption
+		got := apply(t, h, Mount{Source: h.Root + "/data", Path: h.Root + "/srv", Options: []string{"rbind"}, root: h.Root})
+		if got != "content" {
+			t.Errorf("with %s: changed %q, want only the line", kind, got)
+		}
 	}
 }
 
