@@ -42,8 +42,8 @@ type Rule struct {
 	// among those of its IP version. 0, or a number past the end, appends it.
 	Position int
 
-	// Absent removes the rule only if its action and logging are the same, and leaves wider
-	// ones. It warns if another rule still allows, or still blocks, the same connections.
+	// Absent removes the rule only if its action and logging are the same, and warns if one
+	// that differs only in those has the same effect. It does not look at wider rules.
 	Absent bool
 }
 

@@ -64,11 +64,19 @@ func runUFW(c *module.Call) (module.Result, error) {
 
 // quietRule is a rule without warnings, as in Ansible.
 type quietRule struct {
-	ufw.Rule `definition:"instead"`
+	original `definition:"instead"`
+}
+
+// original is a task whose plan another one amends. Embedded as an interface, it passes its effects on.
+type original interface {
+	tasks.Task
+	tasks.Declarer
+	tasks.Sampler
+	Validate() error
 }
 
 func (r quietRule) Plan(got string) (tasks.Change, error) {
-	c, err := r.Rule.Plan(got)
+	c, err := r.original.Plan(got)
 	c.Warning = ""
 	return c, err
 }
