@@ -9,9 +9,9 @@ import (
 // running, even after it has hit its start limit. It is skipped if the unit is
 // active and began starting after the change, and fails if there is no such unit.
 //
-// It also fails if a unit that is PartOf= this one was running, and has failed or lacks
-// a dependency, as postgresql@15-main may with postgresql. It then stays pending until
-// that part runs again, or you accept its state as the error describes.
+// It also fails if a unit that is PartOf= this one was running, and has failed or cannot
+// start, as postgresql@15-main may with postgresql. It then stays pending until that
+// part runs again, or you accept its state as the error describes.
 //
 // OpenSSH's unit is ssh on Debian and sshd elsewhere; either name stands for the
 // one that the host has.

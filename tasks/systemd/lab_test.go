@@ -106,7 +106,9 @@ printf '[Service]\nType=oneshot\nExecStart=/bin/grep -q good /etc/db-disk\n' >di
 	b.passes(t, set("disk", "good"))
 	b.wantState(t, "db@main", "active")
 
-	b.Sh("box", `echo ConditionPathExists=!/etc/db-off >>/lib/systemd/system/db@main.service.d/disk.conf && systemctl daemon-reload`)
+	b.Sh("box", `printf '%s\n' AssertPathExists=!/etc/db-lost ConditionPathExists=!/etc/db-off >>/lib/systemd/system/db@main.service.d/disk.conf &&
+systemctl daemon-reload`)
+	b.fails(t, set("lost", ""), "db@main")
 	b.passes(t, set("off", ""))
 	b.wantState(t, "db@main", "inactive")
 }

@@ -31,7 +31,7 @@ done`
 }
 
 // showPart sets $facts to the properties of $part.
-const showPart sh.Script = `facts=$(systemctl show -p LoadState,Type,ActiveState,SubState,Result,ActiveEnterTimestampMonotonic,ConditionTimestampMonotonic -- "$part") || exit 2`
+const showPart sh.Script = `facts=$(systemctl show -p LoadState,Type,ActiveState,SubState,Result,ActiveEnterTimestampMonotonic,ConditionTimestampMonotonic,ConditionResult,AssertResult -- "$part") || exit 2`
 
 // eachPart runs body for each $part in $parts that is not masked or gone, with
 // its $facts. systemctl quotes a name that has a backslash.
@@ -73,9 +73,9 @@ func chooseParts(unit string) sh.Script {
 }
 
 // survivingParts waits up to two minutes for the jobs of the parts in $watched, and
-// fails if one is down. An inactive one passes if systemd has tried to start it, since
-// it has then finished or has an unmet condition. As in [Unit.watch], a service that
-// does not report when it is ready gets a second to fail.
+// fails if one is down. An inactive one passes if systemd has tried to start it, and
+// it has finished or has an unmet condition. As in [Unit.watch], a service that does
+// not report when it is ready gets a second to fail.
 func survivingParts(unit string) sh.Script {
 	return `n=0 unsure= down=
 for entry in $watched; do
@@ -86,7 +86,11 @@ for entry in $watched; do
 	case $(systemctl show --value -p Type -- "$part") in simple|exec|idle) unsure=yes ;; esac
 done
 [ -z "$unsure" ] || sleep 1
-ended() { case $outage:$attempt in stopped*:0 | stopped*:"${entry%%/*}") false ;; stopped*) ;; *) false ;; esac; }
+ended() {
+	case $outage in stopped*) ;; *) return 1 ;; esac
+	case $attempt in 0 | "${entry%%/*}") return 1 ;; esac
+	case $facts in *ConditionResult=no* | *AssertResult=yes*) ;; *) return 1 ;; esac
+}
 for entry in $watched; do
 	part=${entry#*/}
 	` + showPart + `

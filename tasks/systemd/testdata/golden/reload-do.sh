@@ -31,7 +31,7 @@ esac
 watched=
 for listed in $parts; do
 	case $listed in \"*) eval "part=$listed" ;; *) part=$listed ;; esac
-	facts=$(systemctl show -p LoadState,Type,ActiveState,SubState,Result,ActiveEnterTimestampMonotonic,ConditionTimestampMonotonic -- "$part") || exit 2
+	facts=$(systemctl show -p LoadState,Type,ActiveState,SubState,Result,ActiveEnterTimestampMonotonic,ConditionTimestampMonotonic,ConditionResult,AssertResult -- "$part") || exit 2
 	case $facts in *LoadState=loaded*) ;; *) continue ;; esac
 	case $facts in *ActiveState=active*|*ActiveState=reloading*) ;; *) {
 		outage=${facts#*ActiveEnterTimestampMonotonic=}
@@ -70,10 +70,14 @@ for entry in $watched; do
 	case $(systemctl show --value -p Type -- "$part") in simple|exec|idle) unsure=yes ;; esac
 done
 [ -z "$unsure" ] || sleep 1
-ended() { case $outage:$attempt in stopped*:0 | stopped*:"${entry%%/*}") false ;; stopped*) ;; *) false ;; esac; }
+ended() {
+	case $outage in stopped*) ;; *) return 1 ;; esac
+	case $attempt in 0 | "${entry%%/*}") return 1 ;; esac
+	case $facts in *ConditionResult=no* | *AssertResult=yes*) ;; *) return 1 ;; esac
+}
 for entry in $watched; do
 	part=${entry#*/}
-	facts=$(systemctl show -p LoadState,Type,ActiveState,SubState,Result,ActiveEnterTimestampMonotonic,ConditionTimestampMonotonic -- "$part") || exit 2
+	facts=$(systemctl show -p LoadState,Type,ActiveState,SubState,Result,ActiveEnterTimestampMonotonic,ConditionTimestampMonotonic,ConditionResult,AssertResult -- "$part") || exit 2
 	attempt=${facts#*ConditionTimestampMonotonic=} && attempt=${attempt%%[!0-9]*}
 	if {
 		outage=${facts#*ActiveEnterTimestampMonotonic=}

@@ -22,7 +22,7 @@ inactive|failed) [ "$load" != not-found ] || exit 1; exit 0 ;;
 esac
 for listed in $parts; do
 	case $listed in \"*) eval "part=$listed" ;; *) part=$listed ;; esac
-	facts=$(systemctl show -p LoadState,Type,ActiveState,SubState,Result,ActiveEnterTimestampMonotonic,ConditionTimestampMonotonic -- "$part") || exit 2
+	facts=$(systemctl show -p LoadState,Type,ActiveState,SubState,Result,ActiveEnterTimestampMonotonic,ConditionTimestampMonotonic,ConditionResult,AssertResult -- "$part") || exit 2
 	case $facts in *LoadState=loaded*) ;; *) continue ;; esac
 	if {
 		outage=${facts#*ActiveEnterTimestampMonotonic=}

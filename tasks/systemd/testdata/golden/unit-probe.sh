@@ -96,7 +96,7 @@ case $s in *UnitFileState=enabled*FragmentPath=/*|*FragmentPath=/*UnitFileState=
 esac
 for listed in $parts; do
 	case $listed in \"*) eval "part=$listed" ;; *) part=$listed ;; esac
-	facts=$(systemctl show -p LoadState,Type,ActiveState,SubState,Result,ActiveEnterTimestampMonotonic,ConditionTimestampMonotonic -- "$part") || exit 2
+	facts=$(systemctl show -p LoadState,Type,ActiveState,SubState,Result,ActiveEnterTimestampMonotonic,ConditionTimestampMonotonic,ConditionResult,AssertResult -- "$part") || exit 2
 	case $facts in *LoadState=loaded*) ;; *) continue ;; esac
 	case $facts in *ActiveState=failed*) printf 'FailedPart=%s\n' "$part" ;; esac
 done
