@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -66,9 +67,7 @@ func TestSoakSecondPassword(t *testing.T) {
 func TestSoakStrictPasswordValidation(t *testing.T) {
 	n := startNotes(t)
 	r := n.Run(script("INSTALL SONAME 'simple_password_check'", n.root))
-	if r.Status != 0 {
-		t.Skip("the server lacks simple_password_check")
-	}
+	testenv.Need(t, "MariaDB with simple_password_check", r.Status == 0)
 	u := n.user("app", nil, nil)
 	other := u
 	other.Password = sh.NewSecret("Another-password-1")

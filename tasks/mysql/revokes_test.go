@@ -44,13 +44,12 @@ func TestSoakRevokesWithAWiderGrant(t *testing.T) {
 		u.Exact = true
 		n.Changes(u, "-> none")
 	}
+	if !n.isMariaDB() {
+		testPartialRevokes(n)
+	}
 }
 
-func TestSoakPartialRevokes(t *testing.T) {
-	n := startNotes(t)
-	if n.isMariaDB() {
-		t.Skip("only MySQL has them")
-	}
+func testPartialRevokes(n notes) {
 	n.sql("SET GLOBAL partial_revokes = ON")
 	n.Changes(n.user("app", privileges{"*.*": {"SELECT", "DELETE"}, "note%.*": {"DELETE"}}, nil), "")
 	u := n.user("app", nil, privileges{"notes.notes": {"DELETE"}})
