@@ -99,7 +99,7 @@ func (c Checkout) fetch(ref, commit string) sh.Script {
 	return `umask 022
 ` + get + fetched + ` || exit
 ` + have + ` || { echo ` + sh.Word("commit "+commit+" is not in the repository, or no longer at "+c.Version) + ` >&2; exit 1; }
-` + takeBack + discard + marked(commit, checkout+sh.Word(commit)) + submodules
+` + c.takeBack() + discard + marked(commit, checkout+sh.Word(commit)) + submodules
 }
 
 // retire defines "retire COMMIT", which removes the tracked files of the

@@ -7,100 +7,137 @@ import (
 
 // git checkout writes the files first, and the index and HEAD last. If it is interrupted, its work looks like
 // somebody's edits. So a marker has the old and the new commit for as long as git works, and the next run takes
-// back the files that are as in the new one.
+// that work back.
 //
-// Invariant: when the marker is written, no file has a path that the new commit adds. So those are git's own.
+// It goes file by file, and replaces or removes only one that holds nothing but content of either commit. Commands
+// such as git read-tree -u would also overwrite ignored files and edits in submodules.
 
-// marker is relative to the repository. Its name has the version of the format.
+// marker is relative to the repository. It has the commit of HEAD, and the one that some files may be from. Its
+// name has the version of the format.
 const marker = ".git/hrun-checkout-1"
 
-// marked runs a checkout of the commit, after [takeBack]. The marker stays only if the script is killed, or git
-// fails after it has changed a file.
+// marked runs a checkout of the commit, after [Checkout.takeBack]. The marker stays only if git has changed some
+// files but not all. It is not written if a file has a path that the commit adds, since that would pass for git's.
+//
+// git moves HEAD and succeeds even if it could not write a file. The commits then change places in the marker.
 func marked(commit string, checkout sh.Script) sh.Script {
 	return `{ to=` + sh.Word(commit) + `
-rm -f ` + marker + ` && added=$(list diff-tree -r --name-only --diff-filter=A --ignore-submodules=all "$base" "$to") &&
-present=$(on_index "$to" 'list diff-files --name-only --diff-filter=MT') || exit
-if printf '%s\n' "$added" "$present" | awk '$0 != "" && seen[$0]++ { taken = 1 } END { exit taken }'; then
-	echo "$base $to" >` + marker + ` || exit
-	` + atomicwrite.Sync + ` ` + marker + ` 2>/dev/null
-fi
+mark() { echo "$1 $2" >` + marker + ` && { ` + atomicwrite.Sync + ` ` + marker + ` 2>/dev/null || :; }; }
+rm -f ` + marker + ` && changes=$(changes --diff-filter=A) &&
+taken=$(entries 2 | on_index 'g diff-files --name-only --diff-filter=MT') || exit
+[ -n "$taken" ] || mark "$base" "$to" || exit
 ` + checkout + `
 status=$?
-if [ -f ` + marker + ` ] && { [ $status = 0 ] || { reached=$(half_done) && [ -z "$reached" ]; }; }; then rm -f ` + marker + `; fi
+if [ $status = 0 ]; then
+	rm -f ` + marker + ` && left=$(g status --porcelain --untracked-files=no --ignore-submodules=all) || exit
+	[ -z "$left" ] || { mark "$to" "$base" && base=$to; } || exit
+fi
+if interrupted; then
+	reached=$(half_done) || exit
+	[ -z "$reached" ] || { echo 'git has not updated all files' >&2; exit 1; }
+	rm -f ` + marker + `
+fi
 [ $status = 0 ]; }`
 }
 
 // halfDone defines these functions, and sets $base to the commit of HEAD, or else to the empty tree:
 //
-//	list           run git so that it quotes few paths
-//	edited         print the tracked paths that differ from $base, each after its status
-//	on_index TREE  evaluate the next argument with a temporary index of that tree
-//	cut_off        test whether $file has whole blocks from the start of a blob, as after an unfinished write
-//	half_done      print the paths that the marker's checkout has reached, unless HEAD has moved since
-//
-// The last is input for git update-index --index-info, except that a file which is cut off has "cut" for its mode.
+//	list          run git so that it quotes few paths
+//	interrupted   test whether the marker is for $base, and set $to to its other commit
+//	changes       print how $to differs from $base
+//	entries SIDE  print the files of $changes for an index, as in $base (1) or in $to (2)
+//	on_index      evaluate the argument with a temporary index of such entries, in $scratch if possible
+//	cut_off       test whether $file has whole blocks from the start of a blob, as after an unfinished write
+//	half_done     print "restore" or "remove", and the path, for each file that the checkout has reached
 const halfDone = `base=$(g rev-parse --verify -q HEAD || g hash-object -t tree /dev/null) || exit
 list() { g -c core.quotePath=false "$@"; }
-edited() { list diff --name-status --no-renames --ignore-submodules=all "$@" "$base" --; }
+interrupted() { [ -f ` + marker + ` ] && read -r from to <` + marker + ` && [ "$from" = "$base" ] && g cat-file -e "$to^{tree}" 2>/dev/null; }
+changes() { list diff-tree -r --ignore-submodules=all "$@" "$base" "$to"; }
+entries() {
+	printf '%s\n' "$changes" | awk -F '\t' -v side=$1 '
+		split(substr($1, 2), change, " ") && change[side] ~ /^1[02]/ { print change[side], change[side + 2] "\t" $2 }'
+}
 on_index() (
-	temporary=$(mktemp -d 2>/dev/null || mktemp -d "$PWD/.git/hrun-XXXXXX") || exit
+	temporary=$(mktemp -d "$scratch/hrun-XXXXXX" 2>/dev/null || mktemp -d "$PWD/.git/hrun-XXXXXX") || exit
 	trap 'rm -rf "$temporary"' EXIT
 	export GIT_INDEX_FILE="$temporary/index"
-	g read-tree "$1" && eval "$2"
+	safe="$safe -c core.splitIndex=false -c core.ignoreStat=false -c core.sparseCheckout=false"
+	g update-index --index-info && eval "$1"
 )
 cut_off() {
-	[ -f "$file" ] && [ ! -L "$file" ] && size=$(wc -c <"$file") && [ $((size % 1024)) = 0 ] &&
-	g cat-file blob "$1" 2>/dev/null | head -c $size | cmp -s - "$file"
+	[ -f "./$file" ] && [ ! -L "./$file" ] && size=$(wc -c <"./$file") && [ $((size % 1024)) = 0 ] &&
+	g cat-file -e "$1" 2>/dev/null && g cat-file blob "$1" 2>/dev/null | head -c $size | cmp -s - "./$file"
 }
 half_done() (
-	read -r from to <` + marker + ` && [ "$from" = "$base" ] && g cat-file -e "$to^{commit}" 2>/dev/null || exit 0
-	old=$(edited) && new=$(on_index "$to" 'g update-index -q --refresh && list diff-files --name-status') &&
-	changes=$(list diff-tree -r --ignore-submodules=all "$base" "$to") || exit
-	printf '%s\n' "$old" next "$new" next "$changes" | awk -F '\t' '
-		$0 == "next" { part++ }
+	differing='g update-index -q --refresh && list diff-files --name-status'
+	changes=$(changes) && old=$(entries 1 | on_index "$differing") && new=$(entries 2 | on_index "$differing") &&
+	tags=$(list ls-files -t) || exit
+	printf '%s\n' "$old" next "$new" next "$tags" next "$changes" | awk -F '\t' '
+		$0 == "next" { part++; next }
+		part == 2 { if (/^S /) sparse[substr($0, 3)] = 1; next }
 		NF < 2 { next }
 		part == 0 { old[$2] = $1; next }
 		part == 1 { new[$2] = $1; next }
-		{ split($1, change, " "); path = $2 }
-		path in old && old[path] == "D" { print "0 " change[3] "\t" path; next }
-		change[5] != "D" && !(path in new) { print change[2] " " change[4] "\t" path; next }
-		path in old || change[5] == "A" && new[path] == "M" { print "other " change[3] " " change[4] "\t" path }' |
+		{ split($1, change, " "); path = $2; had = change[1] ~ /^:1[02]/; verb = had ? "restore" : "remove" }
+		path in sparse || had && !(path in old) { next }
+		change[2] ~ /^1[02]/ && !(path in new) || had && old[path] == "D" { print verb "\t" path; next }
+		had || new[path] == "M" { print verb, change[3], change[4] "\t" path }' |
 	while IFS='	' read -r entry file; do
 		set -- $entry
-		if [ $1 != other ]; then printf '%s\t%s\n' "$entry" "$file"
-		elif file=./$file && { cut_off $2 || cut_off $3; }; then printf 'cut %s\t%s\n' $2 "${file#./}"
-		fi
+		if [ $# = 1 ] || cut_off $2 || cut_off $3; then printf '%s\t%s\n' $1 "$file"; fi
 	done
 )
 `
 
 // findHalfDone follows the status in $l. If a checkout was interrupted, it says so, and prints the other edits
-// and the untracked files that are in the way of going back. It then empties $l.
-const findHalfDone = `if [ -f ` + marker + ` ]; then
+// and the untracked files that are in the way of going back. It then empties $l, and $reached has git's work. An
+// index that is exactly as in the marker's other commit is no edit either.
+const findHalfDone = `reached=
+if [ -f ` + marker + ` ]; then
 	echo interrupted
-	` + halfDone + `reached=$(half_done) && l=$(edited && edited --cached) && killed=$(list ls-files --killed) || exit
-	unreached() {
-		printf '%s\n' "$reached" next "$1" | awk -F '\t' '
-			!rest { rest = $0 == "next"; reached[$2] = 1; next }
-			NF && !reached[$NF]++ && n++ < 10' | tr '\t' ' '
-	}
-	unreached "$l" | sed 's/^/dirty /'
-	unreached "$killed" | sed 's/^/obstacle /'
-	l=
+	scratch=${TMPDIR:-/tmp}
+	` + halfDone + `if interrupted; then
+		edits() { list "$@" --name-status --no-renames --ignore-submodules=all --; }
+		reached=$(half_done) && l=$(edits diff) && killed=$(list ls-files --killed) &&
+		staged=$(edits diff-index --cached "$to") || exit
+		[ -z "$staged" ] || staged=$(edits diff-index --cached "$base") || exit
+		except() {
+			printf '%s\n' "$1" next "$2" | awk -F '\t' '
+				!rest { rest = $0 == "next"; seen[$2] = 1; next }
+				NF && !seen[$NF]++ && n++ < 10'
+		}
+		except "" "$(except "$reached" "$l" && echo && printf '%s\n' "$staged")" | tr '\t' ' ' | sed 's/^/dirty /'
+		except "$reached" "$killed" | sed 's/^/obstacle /'
+		l=
+	fi
 fi
 `
 
-// takeBack returns the paths of an interrupted checkout to HEAD. It describes them to git in a temporary index, so
-// that git still refuses to overwrite anything else, and so that it can itself be interrupted.
-const takeBack = halfDone + `if [ -f ` + marker + ` ]; then
-	reached=$(half_done) || exit
-	restore() {
-		printf '%s\n' "$reached" | while IFS='	' read -r entry file; do
-			case $entry in cut*) rm -f "./$file" || exit ;; esac
-		done &&
-		printf '%s\n' "$reached" | sed 's/^cut/0/' | g update-index --index-info &&
-		g update-index -q --refresh && g read-tree -u -m "$base"
-	}
-	[ -z "$reached" ] || { g reset -q && on_index "$base" restore && g reset -q; } || exit
-fi
+// takeBack returns the files of an interrupted checkout to HEAD. It can itself be interrupted.
+func (c Checkout) takeBack() sh.Script {
+	return `scratch=$PWD/.git
+` + halfDone + `if interrupted; then
+	g reset -q && reached=$(half_done) || exit
+	printf '%s\n' "$reached" | sed -n "s/^remove/100644 $base/p" | on_index 'g rm -qrf --ignore-unmatch .' &&
+	killed=$(list ls-files --killed) || exit
+	[ -z "$killed" ] || { printf 'untracked files are in the way of tracked ones:\n%s\n' "$killed" >&2; exit 1; }
+	printf '%s\n' "$reached" | sed -n 's/^restore	//p' | g checkout-index -f -u --stdin || exit
+` + c.guardSubmodules() + `fi
 `
+}
+
+// guardSubmodules fails if the update would lose work in a submodule. The probe cannot tell while only one of
+// .gitmodules and the index is updated.
+func (c Checkout) guardSubmodules() sh.Script {
+	if !c.Submodules {
+		return ""
+	}
+	var refused sh.Script = "[a-z]*"
+	if c.Force {
+		refused = "obstacle"
+	}
+	return `	l=$(g submodule -q foreach --recursive ` + sh.Word(string(c.inSubmodule())) + `) || exit
+	l=$(printf '%s\n' "$l" | sed -n 's/^` + refused + ` //p')
+	[ -z "$l" ] || { printf 'submodules have work that would be lost:\n%s\n' "$l" >&2; exit 1; }
+`
+}

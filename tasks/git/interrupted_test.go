@@ -18,18 +18,15 @@ import (
 func releases(t *testing.T, h *taskstest.Host) (older, newer string) {
 	t.Helper()
 	origin := h.Root + "/it's origin"
-	release := func(script sh.Script) string {
-		err := h.Run(sh.Cmd("cd", origin) + " && " + script).Err()
-		if err != nil {
-			t.Fatal(err)
-		}
+	version := func(script sh.Script) string {
+		in(t, h, origin, script)
 		run(t, origin, "add", "-A")
 		run(t, origin, "commit", "-qm", "release")
 		return run(t, origin, "rev-parse", "HEAD")
 	}
-	older = release(`echo '*.stop filter=stop' >.gitattributes && mkdir c-was-dir && ln -s f d-link &&
+	older = version(`echo '*.stop filter=stop' >.gitattributes && mkdir c-was-dir && ln -s f d-link &&
 for f in 0.stop 'a "é"' b-gone c-was-dir/f e-was-file m.stop same y z.stop; do echo old >"$f"; done`)
-	newer = release(`rm -r b-gone c-was-dir e-was-file d-link && mkdir e-was-file && ln -s same d-link &&
+	newer = version(`rm -r b-gone c-was-dir e-was-file d-link && mkdir e-was-file && ln -s same d-link &&
 for f in 0.stop 'a "é"' 'b new' c-was-dir e-was-file/f m.stop x-new y z.stop; do echo new >"$f"; done &&
 chmod +x y && head -c 5000 /dev/zero >m.stop`)
 	return older, newer

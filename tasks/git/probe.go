@@ -70,9 +70,9 @@ case $r in *"$h"*) ;; *) ` + localCommits("") + ` ;; esac`
 	submodules := sh.Script("")
 	if c.Submodules {
 		submodules = `
-l=$(g submodule status --recursive) || exit
+l=$(g submodule status --recursive) || [ -n "$reached" ] || exit
 printf '%s\n' "$l" | sed -n 's/^[-+U]//p' | head -n 10 | sed 's/^/submodule /'
-l=$(g submodule -q foreach --recursive ` + sh.Word(string(c.inSubmodule())) + `) || exit
+l=$(g submodule -q foreach --recursive ` + sh.Word(string(c.inSubmodule())) + `) || [ -n "$reached" ] || exit
 [ -z "$l" ] || printf '%s\n' "$l" | awk 'told[$1]++ < 10'`
 	}
 	return sh.Lines(
@@ -88,7 +88,7 @@ fi
 h=$(g rev-parse --git-dir) || exit
 echo repository
 if [ "$(g config --get remote.origin.url)" = `+sh.Word(c.URL)+` ]; then echo 'origin same'; else echo 'origin other'; fi
-if h=$(g rev-parse --verify -q HEAD); then echo "head $h"; else exit 0; fi
+if h=$(g rev-parse --verify -q HEAD); then echo "head $h"; elif [ ! -f `+marker+` ]; then exit 0; fi
 l=$(g status --porcelain --untracked-files=no --ignore-submodules=all) || exit
 `+findHalfDone+`[ -z "$l" ] || printf '%s\n' "$l" | head -n 10 | sed 's/^/dirty /'`+obstacles+tag+submodules),
 	)

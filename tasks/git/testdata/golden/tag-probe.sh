@@ -107,52 +107,64 @@ fi
 h=$(g rev-parse --git-dir) || exit
 echo repository
 if [ "$(g config --get remote.origin.url)" = https://example.org/app.git ]; then echo 'origin same'; else echo 'origin other'; fi
-if h=$(g rev-parse --verify -q HEAD); then echo "head $h"; else exit 0; fi
+if h=$(g rev-parse --verify -q HEAD); then echo "head $h"; elif [ ! -f .git/hrun-checkout-1 ]; then exit 0; fi
 l=$(g status --porcelain --untracked-files=no --ignore-submodules=all) || exit
+reached=
 if [ -f .git/hrun-checkout-1 ]; then
 	echo interrupted
+	scratch=${TMPDIR:-/tmp}
 	base=$(g rev-parse --verify -q HEAD || g hash-object -t tree /dev/null) || exit
 list() { g -c core.quotePath=false "$@"; }
-edited() { list diff --name-status --no-renames --ignore-submodules=all "$@" "$base" --; }
+interrupted() { [ -f .git/hrun-checkout-1 ] && read -r from to <.git/hrun-checkout-1 && [ "$from" = "$base" ] && g cat-file -e "$to^{tree}" 2>/dev/null; }
+changes() { list diff-tree -r --ignore-submodules=all "$@" "$base" "$to"; }
+entries() {
+	printf '%s\n' "$changes" | awk -F '\t' -v side=$1 '
+		split(substr($1, 2), change, " ") && change[side] ~ /^1[02]/ { print change[side], change[side + 2] "\t" $2 }'
+}
 on_index() (
-	temporary=$(mktemp -d 2>/dev/null || mktemp -d "$PWD/.git/hrun-XXXXXX") || exit
+	temporary=$(mktemp -d "$scratch/hrun-XXXXXX" 2>/dev/null || mktemp -d "$PWD/.git/hrun-XXXXXX") || exit
 	trap 'rm -rf "$temporary"' EXIT
 	export GIT_INDEX_FILE="$temporary/index"
-	g read-tree "$1" && eval "$2"
+	safe="$safe -c core.splitIndex=false -c core.ignoreStat=false -c core.sparseCheckout=false"
+	g update-index --index-info && eval "$1"
 )
 cut_off() {
-	[ -f "$file" ] && [ ! -L "$file" ] && size=$(wc -c <"$file") && [ $((size % 1024)) = 0 ] &&
-	g cat-file blob "$1" 2>/dev/null | head -c $size | cmp -s - "$file"
+	[ -f "./$file" ] && [ ! -L "./$file" ] && size=$(wc -c <"./$file") && [ $((size % 1024)) = 0 ] &&
+	g cat-file -e "$1" 2>/dev/null && g cat-file blob "$1" 2>/dev/null | head -c $size | cmp -s - "./$file"
 }
 half_done() (
-	read -r from to <.git/hrun-checkout-1 && [ "$from" = "$base" ] && g cat-file -e "$to^{commit}" 2>/dev/null || exit 0
-	old=$(edited) && new=$(on_index "$to" 'g update-index -q --refresh && list diff-files --name-status') &&
-	changes=$(list diff-tree -r --ignore-submodules=all "$base" "$to") || exit
-	printf '%s\n' "$old" next "$new" next "$changes" | awk -F '\t' '
-		$0 == "next" { part++ }
+	differing='g update-index -q --refresh && list diff-files --name-status'
+	changes=$(changes) && old=$(entries 1 | on_index "$differing") && new=$(entries 2 | on_index "$differing") &&
+	tags=$(list ls-files -t) || exit
+	printf '%s\n' "$old" next "$new" next "$tags" next "$changes" | awk -F '\t' '
+		$0 == "next" { part++; next }
+		part == 2 { if (/^S /) sparse[substr($0, 3)] = 1; next }
 		NF < 2 { next }
 		part == 0 { old[$2] = $1; next }
 		part == 1 { new[$2] = $1; next }
-		{ split($1, change, " "); path = $2 }
-		path in old && old[path] == "D" { print "0 " change[3] "\t" path; next }
-		change[5] != "D" && !(path in new) { print change[2] " " change[4] "\t" path; next }
-		path in old || change[5] == "A" && new[path] == "M" { print "other " change[3] " " change[4] "\t" path }' |
+		{ split($1, change, " "); path = $2; had = change[1] ~ /^:1[02]/; verb = had ? "restore" : "remove" }
+		path in sparse || had && !(path in old) { next }
+		change[2] ~ /^1[02]/ && !(path in new) || had && old[path] == "D" { print verb "\t" path; next }
+		had || new[path] == "M" { print verb, change[3], change[4] "\t" path }' |
 	while IFS='	' read -r entry file; do
 		set -- $entry
-		if [ $1 != other ]; then printf '%s\t%s\n' "$entry" "$file"
-		elif file=./$file && { cut_off $2 || cut_off $3; }; then printf 'cut %s\t%s\n' $2 "${file#./}"
-		fi
+		if [ $# = 1 ] || cut_off $2 || cut_off $3; then printf '%s\t%s\n' $1 "$file"; fi
 	done
 )
-reached=$(half_done) && l=$(edited && edited --cached) && killed=$(list ls-files --killed) || exit
-	unreached() {
-		printf '%s\n' "$reached" next "$1" | awk -F '\t' '
-			!rest { rest = $0 == "next"; reached[$2] = 1; next }
-			NF && !reached[$NF]++ && n++ < 10' | tr '\t' ' '
-	}
-	unreached "$l" | sed 's/^/dirty /'
-	unreached "$killed" | sed 's/^/obstacle /'
-	l=
+if interrupted; then
+		edits() { list "$@" --name-status --no-renames --ignore-submodules=all --; }
+		reached=$(half_done) && l=$(edits diff) && killed=$(list ls-files --killed) &&
+		staged=$(edits diff-index --cached "$to") || exit
+		[ -z "$staged" ] || staged=$(edits diff-index --cached "$base") || exit
+		except() {
+			printf '%s\n' "$1" next "$2" | awk -F '\t' '
+				!rest { rest = $0 == "next"; seen[$2] = 1; next }
+				NF && !seen[$NF]++ && n++ < 10'
+		}
+		except "" "$(except "$reached" "$l" && echo && printf '%s\n' "$staged")" | tr '\t' ' ' | sed 's/^/dirty /'
+		except "$reached" "$killed" | sed 's/^/obstacle /'
+		l=
+	fi
 fi
 [ -z "$l" ] || printf '%s\n' "$l" | head -n 10 | sed 's/^/dirty /'
 case $r in *"$h"*) ;; *) 
