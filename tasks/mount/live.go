@@ -275,7 +275,7 @@ type state struct {
 	helper bool    // a program such as mount.glusterfs mounts the wanted type
 	live   []entry // what is mounted at the path, the topmost last
 	bound  bool    // the source and the path are the same directory
-	hides  bool    // with rbind: only the source has mounts below it
+	hides  bool    // with rbind: the path lacks a mount that is below the source
 	place  string  // what is at the path if nothing is mounted there
 	fstab  string
 

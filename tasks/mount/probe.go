@@ -33,7 +33,7 @@ func (m Mount) device() (path string, tagged bool) {
 //	mount TYPE SOURCE OPTIONS OPTIONS ROOT  for all that is mounted at the path
 //	real SOURCE                      the device or image that the topmost is on
 //	bound                            if that is the wanted directory
-//	hides                            with rbind, if only the source has mounts below it
+//	hides                            with rbind, if the path lacks a mount below the source
 //	place KIND                       what is there if nothing is mounted
 //
 // followed by the output of [file.Text.Probe] for /etc/fstab. Except for bind
@@ -72,8 +72,10 @@ if [ -n "$m" ]; then
 `
 	}
 	if has(m.Options, "rbind") {
-		probe += `	s="$s" e="$e" awk '{ at = $5; gsub(/\\040/, " ", at) } index(at, ENVIRON["s"] "/") == 1 { source = 1 } index($5, ENVIRON["e"] "/") == 1 { path = 1 }
-END { if (source && !path) print "hides" }' ` + sh.Word(m.root+"/proc/self/mountinfo") + " || exit\n"
+		probe += `	s="${s%/}/" p="${p%/}/" awk 'function below(dir) { return index(at, dir) == 1 ? substr(at, length(dir) + 1) : "" }
+{ at = $5; gsub(/\\040/, " ", at); shown[below(ENVIRON["p"])] = 1 }
+index(at "/", ENVIRON["p"]) != 1 { source[below(ENVIRON["s"])] = 1 }
+END { for (at in source) if (at != "" && !(at in shown)) { print "hides"; exit } }' ` + sh.Word(m.root+"/proc/self/mountinfo") + " || exit\n"
 	}
 	return probe + `elif [ -d "$p" ]; then
 	r=$(cd -P "$p" && pwd -P) || exit

@@ -117,6 +117,21 @@ func TestBindBecomesRecursive(t *testing.T) {
 	}
 }
 
+func TestBindThatHidesAMountIsNotInSync(t *testing.T) {
+	h := isolated(t, "dash")
+	m := Mount{Source: "/", Path: h.Root + "/srv", Options: []string{"bind"}, root: h.Root}
+	apply(t, h, m)
+	err := h.Run(`mount -t tmpfs none "$ROOT/srv/proc"`).Err()
+	if err != nil {
+		t.Fatal(err)
+	}
+	m.Options = []string{"rbind"}
+	c, err := h.Plan(m)
+	if err != nil || !strings.Contains(string(c.Script()), "umount") {
+		t.Errorf("it is not mounted again: %v", err)
+	}
+}
+
 // A busy mount is not removed.
 func TestMountLeavesWhatIsBusy(t *testing.T) {
 	h := isolated(t, "dash")
