@@ -6,7 +6,7 @@ import "errors"
 // "become: true". Call it before asking for facts that only root can read. The inventory's
 // settings still apply: ansible_become_user chooses another user, and ansible_become: false turns
 // it off. A task that is delegated to the host in this stage runs as root, too; one that the host
-// delegates does not.
+// delegates does not. A playbook.Role has its own field Become instead.
 func (h *Host) Become() {
 	_, set := h.Vars["ansible_become"]
 	_, setAsSudo := h.Vars["ansible_sudo"]

@@ -7,11 +7,13 @@ import (
 	"fmt"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/interp"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	ansible "github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -29,7 +31,8 @@ import (
 //
 // Args is the YAML that would follow the module's name. Its templates are evaluated as by
 // [vars.Render], so pass Go values in a struct, and do not format them into the text. Local files
-// are looked for next to the calling Go file, as next to a playbook.
+// are looked for next to the calling Go file, as next to a playbook. A script of several lines must
+// start with "|", since YAML would join them.
 //
 // The task is called "module NAME", followed by its argument name, path or dest. The Stdout of its
 // [recipes.Result] is what a playbook would register, in JSON, and Status is its rc. A check does
@@ -66,6 +69,7 @@ func newCall(h *recipes.Host, s interp.Invocation, args string, values []vars.St
 		return nil, err
 	}
 	p := program.PlayOf(h)
+	sc.From(s.Place.File, s.Place.Line)
 	s.Dir = program.SourceDir(p.Context(), p.Inventory, s.Place.File)
 	s.Place.File = filepath.Join(s.Dir, filepath.Base(s.Place.File))
 	s.Become, s.Late = h.Connection.Become.Enabled, program.Built(p.Context())
@@ -74,6 +78,11 @@ func newCall(h *recipes.Host, s interp.Invocation, args string, values []vars.St
 		return nil, program.ErrIncomplete
 	} else if err != nil {
 		return nil, err
+	}
+
+	if joinsCommands(s.Action, args) {
+		p.Warn("%s", warning.JoinedLines.Labelf("%s:%d: YAML joins the lines of this %s call into one command; "+
+			`start the text with "|" to keep them apart, or with ">" to join them`, filepath.Base(s.Place.File), s.Place.Line, s.Action))
 	}
 
 	if b := hosting(h); b != nil {
@@ -118,7 +127,12 @@ func evaluate(sc *scope.Scope, s *interp.Invocation, args string, values []vars.
 	if err != nil {
 		return nil, err
 	}
-	view, own, err := sc.With(scope.Fields(values...))
+	fields := scope.Fields(values...)
+	ranked, err := sc.Rank(fields)
+	if err != nil {
+		return nil, err
+	}
+	view, own, err := sc.With(ranked, fields)
 	if err != nil {
 		return nil, err
 	}
@@ -129,9 +143,20 @@ func evaluate(sc *scope.Scope, s *interp.Invocation, args string, values []vars.
 	s.Args = ansible.Written(given).At(s.Place)
 	if project.ShortName(s.Action) == "template" && sc.Walk == nil {
 		s.Vars = own
+		s.Own = ansible.Ranked{Locals: ranked.Locals, Secrets: ranked.Secrets}
 		s.Facts, err = sc.Facts()
 	}
 	return given.(*jinja.Dict), err
+}
+
+// joinsCommands reports whether arguments look like a script, but are a plain scalar that spans lines.
+func joinsCommands(action, args string) bool {
+	text := strings.TrimSpace(args)
+	if !slices.Contains([]string{"shell", "command", "raw"}, project.ShortName(action)) || strings.IndexAny(text, "|>") == 0 {
+		return false
+	}
+	written, _ := value.ParseYAML([]byte(decode.Unindented(args)), value.Place{}) // it has been evaluated
+	return written.Kind == value.Text && strings.Contains(text, "\n")
 }
 
 // add checks a call, as the preflight does a playbook, and adds it to the run.

@@ -89,7 +89,7 @@ func (b *building) handler(h *recipes.Host, at source, values []vars.Struct) *re
 	action := yamlHandler{at.text}
 	b.written[action] = y
 	b.atEnd = append(b.atEnd, func() {
-		y.Vars, err = at.rank(h, values)
+		y.Vars, err = at.rankHandler(h, y.Tasks[0], values)
 		if err != nil {
 			addError(h, err)
 		}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/interp"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
@@ -18,8 +19,12 @@ type Role struct {
 	Name string // or its path; it is looked for in Dir/roles, in RolesPath and in Dir
 	Dir  string // where a playbook that used it would be; empty means the working directory
 
-	Vars   string // a YAML mapping, which overrides the role's and the inventory's variables
-	Become bool   // run its tasks as root, unless they say otherwise
+	// Vars is a YAML mapping, which overrides the role's and the inventory's variables. Its values are
+	// templates, so put the tag !unsafe before a text that you format into it.
+	Vars string
+
+	// Become runs its tasks as root, unless they say otherwise. [recipes.Host.Become] does not.
+	Become bool
 
 	// These are as in [Playbook].
 	RolesPath, CollectionsPath  []string
@@ -80,7 +85,10 @@ func (r Role) load(p *recipes.Play) (recipes.RoleFunc, error) {
 	return func(h *recipes.Host) error {
 		play.Assign(h.Name)
 		build := program.BuildOf(p.Context())
-		_, listed := p.Inventory.Host(h.Name)
+		original, listed := p.Inventory.Host(h.Name)
+		if listed && !r.Become && h.Connection.Become.Enabled && !original.Connection.Become.Enabled {
+			p.Warn("%s", warning.IgnoredSetting.Labelf("Host.Become does not apply to the role %s; set its field Become to run it as root", r.Name))
+		}
 		runsWhole := listed && build.Selects(h.Name) && !build.Listing && !p.Filtered()
 		if runsWhole && run.UsesGo() {
 			var rehearsal interp.Rehearsal

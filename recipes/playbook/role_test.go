@@ -5,6 +5,7 @@ import (
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
+	"github.com/hrun-dev/hrun/recipes/recipestest"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -81,4 +82,18 @@ tasks:
 - shell: echo play >>{{ dir }}/log
 - {fail: {}, when: inventory_hostname == "b"}`), logs("after"))
 	l.expect(l.read("a/log")+", "+l.read("b/log"), "before play after, before play")
+}
+
+func TestRoleWarnsThatItIgnoresBecome(t *testing.T) {
+	l := newLab(t, "a")
+	for _, own := range []bool{false, true} {
+		role := l.role()
+		role.Become = own
+		play := recipestest.Build(t, l.inv, recipe(func(p *recipes.Play) error {
+			return p.On("all", recipes.RoleFunc(func(h *recipes.Host) error { h.Become(); return nil }), role.In(p))
+		}))
+		if warned := len(play.Warnings) > 0; warned == own {
+			t.Errorf("with Become %t, got the warnings %q", own, play.Warnings)
+		}
+	}
 }

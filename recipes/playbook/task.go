@@ -59,7 +59,8 @@ func Task(h *recipes.Host, yaml string, values ...vars.Struct) recipes.Step {
 
 // Handler declares a handler in YAML, like [recipes.Host.Handler]. It is written like a [Task], with a
 // name or a topic to listen to, and sees the fields of the structs as they are when the roles of the
-// stage have returned. It cannot be a block, or part of a rolling update.
+// stage have returned. It cannot be a block, or part of a rolling update. The text of its name identifies
+// it, so in a loop, write the item into the name in Go: to declare it again with other values is an error.
 //
 //	validate := playbook.Handler(h, `
 //		name: validate nginx
@@ -79,7 +80,7 @@ func Handler(h *recipes.Host, yaml string, values ...vars.Struct) *recipes.Handl
 		addError(h, err)
 		return h.Handler("handler in YAML", program.Interpreted{}) // it never runs
 	}
-	return h.Handler(written.Title, frame.Handler(written, func() (ansible.Ranked, error) { return at.rank(h, values) }))
+	return h.Handler(written.Title, frame.Handler(written, func() (ansible.Ranked, error) { return at.rankHandler(h, written.Task, values) }))
 }
 
 func addError(h *recipes.Host, err error) {
@@ -210,4 +211,35 @@ func (at source) rank(h *recipes.Host, values []vars.Struct) (ansible.Ranked, er
 		err = program.ErrIncomplete
 	}
 	return given, err
+}
+
+// rankHandler is like rank, for a handler. A host has one handler of a name, so it is an error if an earlier
+// declaration has given that other values to work with.
+func (at source) rankHandler(h *recipes.Host, t *project.Task, values []vars.Struct) (ansible.Ranked, error) {
+	given, err := at.rank(h, values)
+	if err != nil {
+		return given, err
+	}
+	type key struct {
+		host *recipes.Host
+		text string
+	}
+	first := program.PerBuild(program.PlayOf(h).Context(), key{h, at.text}, func() *ansible.Ranked { return &given })
+	if first == &given {
+		return given, nil
+	}
+	sc, err := scope.Of(h)
+	if err != nil {
+		return given, err
+	}
+	sc.From(at.file, at.line)
+	whole, _ := at.parse(program.PlayOf(h), project.NewLoader(project.Options{})) // it is the source of t
+	differing := sc.Differing(*first, given, whole, t.When)
+	if sc.Incomplete {
+		return given, program.ErrIncomplete
+	} else if len(differing) == 0 {
+		return given, nil
+	}
+	return given, t.Place.Errorf("two handlers are called %q, and differ in %s; give each its own name in the text, without a template",
+		t.Name, strings.Join(differing, ", "))
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
+	"github.com/hrun-dev/hrun/recipes/vars"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 )
@@ -93,5 +94,28 @@ func TestFailedLoopNotifiesNoHandler(t *testing.T) {
 	}))
 	if left, _ := filepath.Glob(l.dir + "/a/state/owed/to-*"); len(left) > 0 || l.read("a/log") != "" {
 		t.Errorf("has run: %q, pending: %v", l.read("a/log"), left)
+	}
+}
+
+func TestHandlerDeclaredAgainWithOtherValues(t *testing.T) {
+	l := newLab(t, "a")
+	var text string
+	twice := func(h *recipes.Host) error {
+		for _, item := range []string{"one", "two"} {
+			playbook.Handler(h, text, vars.Named("word", item), vars.Named("same", 1))
+		}
+		return nil
+	}
+	l.goRole("roles/app", func(h *recipes.Host, _ *appState) error { return twice(h) })
+	for _, site := range []recipes.Recipe{onAll(twice), l.play("\nroles: [app]")} {
+		for _, text = range []string{
+			`{name: "restart {{ word }}", command: "true"}`,
+			`{name: restart, command: "echo {{ word }}"}`,
+			`{name: restart, command: "true", when: word == "one"}`,
+		} {
+			l.fails("and differ in word;", site)
+		}
+		text = `{name: restart, command: "echo word {{ same }}"}`
+		l.apply(site)
 	}
 }

@@ -2,6 +2,7 @@ package recipestest
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -59,7 +60,7 @@ func BuildKnowing(t testing.TB, known recipes.Facts, inv *inventory.Inventory, r
 			return nil, err
 		}
 		if needs := slices.DeleteFunc(slices.Clone(play.Needs()), func(n recipes.Need) bool { return program.IsResult(n.Name) }); len(needs) > 0 {
-			return nil, &recipes.NeedsError{Needs: needs}
+			return nil, fmt.Errorf("%w; give them to recipestest.BuildKnowing", &recipes.NeedsError{Needs: needs})
 		}
 		return play, nil
 	}

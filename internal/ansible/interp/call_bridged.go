@@ -187,7 +187,7 @@ func (b *bridgedCall) task(checking bool) (bridge.Task, error) {
 	t := bridge.Task{
 		Name: b.action, Collections: c.task.Collections, Arguments: b.given,
 		Check: checking && !readOnly || k.Bool(own.CheckMode, false),
-		Diff:  k.Bool(own.Diff, c.run.options.Diff), NoLog: c.hasNoLog(), Timeout: k.Seconds(own.Timeout, 0),
+		Diff:  k.Bool(own.Diff, c.run.options.Diff), NoLog: c.hasNoLog() || b.passesSecretOfRecipe(), Timeout: k.Seconds(own.Timeout, 0),
 	}
 	t.Probes = t.Check || checking
 	limit := k.Seconds(c.task.Async, 0)
@@ -212,6 +212,17 @@ func (b *bridgedCall) task(checking bool) (bridge.Task, error) {
 	}
 	t.Target.Implicit = t.Target.Local && !listed
 	return t, err
+}
+
+// passesSecretOfRecipe reports whether a Go recipe has a known secret among the arguments, which the module would
+// write to the host's system log.
+func (b *bridgedCall) passesSecretOfRecipe() bool {
+	c := b.call
+	if c.inRecipe == nil || c.driver == nil {
+		return false
+	}
+	arguments, _ := jinja.String(b.given) // they are final values
+	return c.driver.Mask(arguments) != arguments
 }
 
 // digest identifies the call for a saved plan, without revealing secrets.

@@ -151,11 +151,15 @@ func (p *Play) firstLogin(name string) inventory.Host {
 	return firstShell(l)
 }
 
-// startShell notes the shell that the play starts with.
-func (w *walker) startShell(sc *scope) {
-	if l, err := w.login(w.host, sc, &keyword.Evaluator{View: w.variables(sc, nil)}, vars.Scope{}); err == nil {
-		w.run.with(w.host, func(h *hostState) { h.shell = firstShell(l).Connection })
+// startShell notes the shell that the play starts with, and returns how scripts get from there to their user.
+func (w *walker) startShell(sc *scope) program.Login {
+	l, err := w.login(w.host, sc, &keyword.Evaluator{View: w.variables(sc, nil)}, vars.Scope{})
+	if err != nil {
+		return program.Login{}
 	}
+	shell, login := shellOf(l, inventory.Connection{})
+	w.run.with(w.host, func(h *hostState) { h.shell = shell.Connection })
+	return login
 }
 
 // connection returns the login of the host that the call runs on, which may be a delegate. It refuses
@@ -206,7 +210,7 @@ func (c *call) locateTarget() (*target, error) {
 	to.shell = shell.Connection
 	if l.Host.Name != c.host {
 		to.on = &shell
-	} else if err := c.others.useShell(c.walker, shell); err != nil {
+	} else if err := c.others.useShell(c.walker, shell, to.login); err != nil {
 		return nil, err
 	}
 	c.target = to
@@ -222,7 +226,7 @@ func (c *call) useLoginShell() error {
 	}
 	l.Become = false
 	c.target = nil
-	return c.others.useShell(c.walker, firstShell(l))
+	return c.others.useShell(c.walker, firstShell(l), program.Login{})
 }
 
 // userOf returns whom a connection logs in as, or "" for its default.

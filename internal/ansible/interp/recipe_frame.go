@@ -56,6 +56,7 @@ type recipePosition struct {
 	around          *program.Surroundings
 	position, place []int                           // the step's ID as numbers, and its place among the other hosts
 	shell           inventory.Connection            // the walker's name for the recipe's own connection; see [recipePosition.adapt]
+	login           program.Login                   // from that shell to the recipe's own user
 	assigned        vars.Ranked                     // see [recipePosition.assign]
 	output          func(host, title string) string // nil unless the host is simulated
 }
@@ -160,7 +161,7 @@ func (f *Frame) walk(ctx context.Context, d program.Driver, around *program.Surr
 
 func (f *Frame) resume(w *walker, work func(*walker) error) (err error) {
 	sc := w.inRecipe.scope(w.Play)
-	w.startShell(sc)
+	w.inRecipe.login = w.startShell(sc)
 	w.run.with(w.host, func(h *hostState) { w.inRecipe.shell = h.shell })
 	w.roles.public = f.saved.public
 	w.roles.finished = f.saved.finished
@@ -251,12 +252,15 @@ func (in *recipePosition) scope(p *Play) *scope {
 
 // adapt returns a shell as the engine knows it. The recipe may reach its host in a way that no variable
 // describes. The position may be nil.
-func (in *recipePosition) adapt(shell inventory.Host) inventory.Host {
+//
+// The engine has a shell of ansible_become_user, where the walker would start from the login user's. So a script
+// that does not switch to any user needs another shell.
+func (in *recipePosition) adapt(shell inventory.Host, login program.Login) inventory.Host {
 	if in == nil || !sameConnection(withoutBecome(shell.Connection), withoutBecome(in.shell)) {
 		return shell
 	}
 	own := *in.frame.host
-	if !sameConnection(shell.Connection, in.shell) {
+	if !sameConnection(shell.Connection, in.shell) || in.login.Become.Enabled && !login.Become.Enabled {
 		own.Connection.Become = shell.Connection.Become
 	}
 	return own

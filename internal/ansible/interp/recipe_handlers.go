@@ -130,7 +130,7 @@ func (r *handlerRun) runScript() error {
 		}
 		return w.driver.Report(v)
 	}
-	if err := w.others.useShell(w, inventory.Host{Connection: w.inRecipe.shell}); err != nil {
+	if err := w.others.useShell(w, inventory.Host{Connection: w.inRecipe.shell}, w.inRecipe.login); err != nil {
 		return err
 	}
 	o, err := w.driver.Do(&program.Step{ID: v.ID, Kind: program.Handler, Title: v.Title, Task: m, Marker: &m, Handles: true}, nil)

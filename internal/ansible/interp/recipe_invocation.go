@@ -22,8 +22,9 @@ type Invocation struct {
 	Place  value.Place // in the recipe
 	Dir    string      // stands for the playbook's
 
-	// For a module that evaluates templates itself; both may be zero.
+	// For a module that evaluates templates itself; all may be zero.
 	Vars  value.Node
+	Own   vars.Ranked // those of Vars that are Go values, and so rank above -e
 	Facts *jinja.Dict
 
 	Become bool
@@ -60,6 +61,7 @@ func (r *Run) Invoke(s Invocation) (*Play, error) {
 	}
 	p.single = &s
 	p.params = []value.Node{s.Vars}
+	r.vars.Mask(s.Own)
 	return p, nil
 }
 
@@ -77,7 +79,7 @@ func (p *Play) Call(ctx context.Context, d program.Driver, host *inventory.Host,
 	if title := around.Step.Title; !jinja.IsTemplate(title) {
 		t.Name = title
 	}
-	s := &Single{Written: &Written{Task: &t}, frame: &Frame{play: p, host: host}}
+	s := &Single{Written: &Written{Task: &t}, Vars: p.single.Own, frame: &Frame{play: p, host: host}}
 	var result any
 	err = s.frame.walk(ctx, d, around, s.place(), func(w *walker) error {
 		w.changeVars(func(s vars.State) vars.State { return s.WithSet(invocationResult, nil).WithFacts(p.single.Facts) })

@@ -17,7 +17,7 @@ import (
 type others interface {
 	wait(w *walker, sc *scope, must bool) error // see [walker.wait]
 	set(w *walker, host string, e varChange)    // changes the variables of any host
-	useShell(w *walker, shell inventory.Host) error
+	useShell(w *walker, shell inventory.Host, login program.Login) error
 
 	// begin returns the state before the task at a position, or nil for the present one. revert
 	// takes back definitions of that task.
@@ -84,9 +84,9 @@ func (local) set(w *walker, host string, e varChange) {
 
 func (l local) revert(w *walker, undo varChange) { l.set(w, w.host, undo) }
 
-func (local) useShell(w *walker, shell inventory.Host) error {
+func (local) useShell(w *walker, shell inventory.Host, login program.Login) error {
 	w.run.with(w.host, func(h *hostState) { h.shell = shell.Connection })
-	w.driver.Login(w.inRecipe.adapt(shell))
+	w.driver.Login(w.inRecipe.adapt(shell, login))
 	return nil
 }
 
@@ -163,7 +163,7 @@ func (isolated) revert(w *walker, undo varChange) { w.state = undo(w.state) }
 func (isolated) begin(*walker, *project.Task, []int) *vars.Moment { return nil }
 
 // useShell ends the lookahead at another shell, since its probes would run as the wrong user.
-func (isolated) useShell(w *walker, shell inventory.Host) (err error) {
+func (isolated) useShell(w *walker, shell inventory.Host, _ program.Login) (err error) {
 	w.run.with(w.host, func(h *hostState) {
 		if !sameConnection(h.shell, shell.Connection) {
 			err = fatalError{program.ErrEnough}

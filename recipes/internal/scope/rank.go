@@ -3,9 +3,11 @@ package scope
 import (
 	"context"
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/ansible/inputs"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -179,6 +181,38 @@ func (s *Scope) AssignedSince(start vars.Ranked, fields []decode.FlatField) (var
 	return changed, nil
 }
 
+// Differing returns the variables that a task and its conditions mention, and that two uses of it give other values.
+// Assigned ones do not count, since the host has only the latest. The names are sorted.
+func (s *Scope) Differing(a, b vars.Ranked, task value.Node, conditions []value.Node) (names []string) {
+	first, second := s.View(a), s.View(b)
+	mentioned := map[string]bool{}
+	for _, view := range []*vars.View{first, second} {
+		own := map[string]bool{}
+		view.Mention(own, task, false)
+		view.Mention(own, value.Node{Kind: value.List, Items: conditions}, true)
+		maps.Copy(mentioned, own)
+	}
+	for _, name := range slices.Sorted(maps.Keys(mentioned)) {
+		if definition(a, name) == definition(b, name) {
+			continue
+		}
+		x, _, errFirst := first.Var(name)
+		y, _, errSecond := second.Var(name)
+		if errFirst != nil || errSecond != nil || !jinja.Equal(x, y) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// definition identifies what a role says of a variable, apart from assignments.
+func definition(r vars.Ranked, name string) string {
+	local, _ := r.Locals.Lookup(name)
+	fixed, _ := r.Vars.Get(name)
+	standard, _ := r.Defaults.Get(name)
+	return inputs.Fingerprint(value.Node{Kind: value.List, Items: []value.Node{vars.Written(local), fixed, standard}}.At(value.Place{}))
+}
+
 // ownValue is a value from Go that takes the place of a variable's.
 type ownValue struct {
 	name       string
@@ -249,13 +283,9 @@ func (s *Scope) evaluate(r vars.Ranked, own ownValue) (_ any, err error) {
 	return s.run.Plain(own.node) // which conceals the secrets
 }
 
-// With returns the host's variables and facts with the fields, and the variables of the fields as a mapping.
-func (s *Scope) With(fields []decode.FlatField) (*vars.View, value.Node, error) {
+// With returns the host's variables and facts with the ranked fields, and the variables of the fields as a mapping.
+func (s *Scope) With(r vars.Ranked, fields []decode.FlatField) (*vars.View, value.Node, error) {
 	all := value.Node{Kind: value.Mapping, Form: value.Computed}
-	r, err := s.Rank(fields)
-	if err != nil {
-		return nil, all, err
-	}
 	view := s.View(r)
 	for _, f := range fields {
 		if f.OfAnsible() && f.Value.IsZero() {

@@ -140,13 +140,16 @@ func (d *driver) Infer(text string, k secret.Kind) {
 }
 
 // Login implements [program.Driver]. A call of a single module stays in the recipe's account, unless its
-// task asks for root.
+// task asks for root or the login user. The interpreter expects a shell of those, and so does not switch to them.
 func (d *driver) Login(in inventory.Host) {
 	call := d.flow.call()
 	become := d.store.startAccount.Connection.Become
 	choosesAccount := call == nil || call.Frame != nil
-	needsRoot := d.flow.step.User == "root" && (!become.Enabled || become.User != "")
-	if choosesAccount || needsRoot {
+	user := d.flow.step.User
+	needsRoot := user == "root" && (!become.Enabled || become.User != "")
+	needsLoginUser := user != "" && user != "root" && become.Enabled && !in.Connection.Become.Enabled &&
+		user == cmp.Or(in.Connection.Container.User, in.Connection.User)
+	if choosesAccount || needsRoot || needsLoginUser {
 		d.host.redirect(in)
 	}
 }

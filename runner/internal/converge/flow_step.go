@@ -24,7 +24,7 @@ func (d *driver) Do(s *program.Step, ahead program.Lookahead) (program.Outcome, 
 		return program.Outcome{}, err
 	}
 
-	got := &held{}
+	got := &held{ofRecipe: d.flow.call() != nil}
 	doneBefore := len(d.done)
 	it.held = got
 	err := d.dispatch(it, ahead)

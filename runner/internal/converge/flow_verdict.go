@@ -31,6 +31,7 @@ type held struct {
 	event            report.Event
 	outcome          program.Outcome
 	provisionalCause string // check mode: see [plan.uncertainty]
+	ofRecipe         bool   // the flow is a call, whose values a Go recipe has computed while it was built
 
 	predicted *plan // a cache; see [item.planPredicted]
 }
@@ -64,7 +65,7 @@ func (p plan) hold(e report.Event) {
 		o.End = time.Now()
 		o.Start = o.End.Add(-p.took)
 	}
-	*it.held = held{event: e, outcome: o}
+	*it.held = held{event: e, outcome: o, ofRecipe: it.held.ofRecipe}
 	if p.provisionalCause != nil {
 		it.held.provisionalCause = *p.provisionalCause
 	}

@@ -167,7 +167,7 @@ func (it *item) localUncertainty() string {
 	switch l := &it.host.fleet.local; {
 	case it.uploads():
 		return l.planned
-	case it.held == nil:
+	case it.held == nil || it.held.ofRecipe:
 		return l.forOthers
 	}
 	return ""

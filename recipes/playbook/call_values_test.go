@@ -1,0 +1,131 @@
+package playbook_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/playbook"
+	"github.com/hrun-dev/hrun/recipes/vars"
+	"github.com/hrun-dev/hrun/runner/transport"
+	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+func TestLookupOfACallStartsAtItsGoFile(t *testing.T) {
+	l := newSerialLab(t, "a")
+	t.Chdir(l.dir)
+	l.write("call_values_test.go", "another")
+	l.apply(onAll(func(h *recipes.Host) error {
+		playbook.Call(h, "copy", `
+			dest: "{{ dir }}/conf"
+			content: "{{ lookup('file', 'call_values_test.go')[:7] }} {{ query('fileglob', 'call.g?') | length }}"`)
+		return nil
+	}))
+	l.expect(l.read("a/conf"), "package 1")
+}
+
+func TestBytesAreText(t *testing.T) {
+	l := newLab(t, "a")
+	const binary = "\x00\xff{{ 1 }}\r\n"
+	l.apply(onAll(func(h *recipes.Host) error {
+		playbook.Call(h, "copy", `{dest: "{{ dir }}/key", content: "{{ data }}"}`, vars.Named("data", []byte(binary)))
+		playbook.Task(h, `copy: {dest: "{{ dir }}/conf", content: "{{ data }}"}`, vars.Named("data", json.RawMessage(`{"a":1}`)))
+		return nil
+	}))
+	key, _ := os.ReadFile(l.dir + "/a/key")
+	l.expect(string(key)+l.read("a/conf"), binary+`{"a":1}`)
+}
+
+func TestGoValuesOutrankExtraVariablesInATemplate(t *testing.T) {
+	l := newLab(t, "a")
+	source := l.write("t.j2", "{{ word }} {{ other }}")
+	l.extra("word=extra", "other=extra")
+	l.apply(onAll(func(h *recipes.Host) error {
+		playbook.Call(h, "template", `{src: `+source+`, dest: "{{ dir }}/conf"}`, vars.Named("word", "go"))
+		return nil
+	}))
+	l.expect(l.read("a/conf"), "go extra")
+}
+
+func TestScriptThatYAMLJoinsGetsAWarning(t *testing.T) {
+	l := newLab(t, "a")
+	for script, want := range map[string]bool{
+		"\n\tset -e\n\ttrue\n": true, "|\n\t\n  set -e\n  true": false, ">\n  echo\n  a": false, "\n\techo\n": false, "\n\tcmd: echo\n\tchdir: /": false,
+	} {
+		l.check(onAll(func(h *recipes.Host) error {
+			playbook.Call(h, "shell", script)
+			return nil
+		}))
+		if got := strings.Contains(fmt.Sprint(l.warnings()), "joins the lines"); got != want {
+			t.Errorf("%q: got the warnings %q", script, l.warnings())
+		}
+	}
+}
+
+func TestSecretOfACallStaysOutOfTheSystemLog(t *testing.T) {
+	l := newLab(t, "a")
+	l.write("library/call_logs", `#!/bin/sh
+# WANT_JSON
+path=$(sed 's/.*"path": *"\([^"]*\)".*/\1/' "$1")
+if grep -q '"_ansible_no_log": *true' "$1"; then echo quiet; else echo logs; fi >>"$path"
+echo '{"changed": true}'
+`)
+	l.useConfig("[defaults]\nlibrary = " + l.dir + "/library\n")
+	l.apply(onAll(func(h *recipes.Host) error {
+		playbook.Call(h, "call_logs", `{path: "{{ dir }}/log", value: "{{ v }}"}`, vars.Named("v", "public"))
+		playbook.Call(h, "call_logs", `{path: "{{ dir }}/log", value: "{{ v }}"}`, vars.Named("v", sh.NewSecret("it's \"s3cret\"")))
+		return nil
+	}))
+	l.expect(l.read("a/log"), "logs quiet")
+}
+
+func TestYAMLAsTheLoginUser(t *testing.T) {
+	for _, user := range []string{"deploy", "root"} {
+		l := newSerialLab(t, "a")
+		l.write("hosts", fmt.Sprintf("a ansible_user=%s ansible_become_user=app dir=%s hrun_state=%[2]s/state", user, filepath.Join(l.dir, "a")))
+		l.load()
+		l.sudo(`export WHO=app; while [ "$1" != -- ]; do shift; done; shift; exec "$@"`)
+		l.options.Dialers = transport.ByKind{inventory.SSH: l.options.Dialers[inventory.Local]}
+		l.apply(onAll(func(h *recipes.Host) error {
+			const who = `echo ${WHO-login} >>{{ dir }}/log`
+			h.Become()
+			restart := h.Handler("restart", scripted{"echo ${WHO-login} >>" + sh.Word(l.dir+"/a/log")})
+			playbook.Call(h, "shell", who)
+			playbook.Call(h, "shell", who).As(user)
+			playbook.Task(h, "shell: "+who)
+			playbook.Task(h, "shell: "+who).As(user).Notify(restart)
+			playbook.Task(h, "shell: "+who+"\nbecome: false")
+			return nil
+		}))
+		l.expect(l.read("a/log"), "app login app login login app")
+	}
+}
+
+func TestCallAfterALocalChangeIsProvisional(t *testing.T) {
+	l := newLab(t, "a")
+	made := l.write("made", "one")
+	site := func(text string) recipe {
+		return func(p *recipes.Play) error {
+			p.Stage("build", []inventory.Host{recipes.ControlNode(p.Inventory)}, recipes.RoleFunc(func(h *recipes.Host) error {
+				h.Do(file.Content{Path: made, Body: text})
+				return nil
+			}))
+			return p.On("a", recipes.RoleFunc(func(h *recipes.Host) error {
+				playbook.Call(h, "copy", `{dest: "{{ dir }}/conf", content: "{{ lookup('file', made) }}"}`, vars.Named("made", made))
+				return nil
+			}))
+		}
+	}
+	l.apply(site("one"))
+	for text, want := range map[string]int{"one": 0, "two": 1} {
+		if got := l.check(site(text)).Hosts["a"].Provisional; got != want {
+			t.Errorf("with %s, %d results are provisional", text, got)
+		}
+	}
+}
