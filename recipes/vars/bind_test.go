@@ -365,16 +365,3 @@ func TestRebindFollowsOmit(t *testing.T) {
 		return got, err
 	})
 }
-
-func TestBindBytes(t *testing.T) {
-	for variables, want := range map[string]string{"": "[1] [1]", "key: ab": "ab ab", "key: [97, 98]": "ab [97, 98]"} {
-		host{variables: variables}.expect(t, want, func(h *recipes.Host) (string, error) {
-			r := struct {
-				vars.Flat
-				Key, Unset []byte
-			}{Key: []byte("[1]")}
-			err := vars.Bind(h, &r)
-			return string(r.Key) + " " + vars.Render(h, fstest.MapFS{"t": {Data: []byte("{{ key }}{{ unset }}")}}, "t", &r), err
-		})
-	}
-}

@@ -41,7 +41,7 @@
 //
 // A field that has not changed since Bind is the variable itself, with its type, its nulls and the
 // order of its keys. Other fields outrank all variables, as do those of a struct that was never
-// bound. Go strings are never evaluated, unless they are [YAML]. A slice of bytes is a string.
+// bound. Go strings are never evaluated, unless they are [YAML].
 package vars
 
 import (

@@ -120,10 +120,6 @@ func (d *decoder) decode(n value.Node, into reflect.Value, name string) {
 	}
 	_, isText := into.Addr().Interface().(encoding.TextUnmarshaler)
 	if !isText {
-		if d.flat && isBytes(into.Type()) && isTextForBytes(n) {
-			into.SetBytes([]byte(n.Text))
-			return
-		}
 		switch into.Kind() {
 		case reflect.Struct, reflect.Map, reflect.Slice:
 			if !d.exact {

@@ -14,7 +14,7 @@ import (
 
 // Encode is the inverse of decoding a flat field: it returns a Go value as a node, which has
 // templates only where the value has a vars.YAML. Nil pointers are left out of mappings, and
-// secrets are revealed and marked. A slice of bytes is text, unless it was decoded from a list.
+// secrets are revealed and marked.
 //
 // Like may be the evaluated node that the value was decoded from; a [Rest] has its own. It supplies
 // what Go forgets: the order of keys, nulls, the types of scalars, and which of a struct's zero
@@ -60,9 +60,6 @@ func encode(v reflect.Value, like value.Node, depth int) (n value.Node, err erro
 	case reflect.String:
 		return value.Node{Kind: value.Verbatim, Text: v.String(), Secret: like.IsSource()}, nil
 	case reflect.Slice, reflect.Array:
-		if isBytes(v.Type()) && like.Kind != value.List {
-			return value.Node{Kind: value.Verbatim, Text: string(v.Bytes()), Secret: like.IsSource()}, nil
-		}
 		n = value.Node{Kind: value.List, Items: make([]value.Node, v.Len())}
 		for i := 0; i < v.Len() && err == nil; i++ {
 			if len(like.Items) == v.Len() {
@@ -76,15 +73,6 @@ func encode(v reflect.Value, like value.Node, depth int) (n value.Node, err erro
 		return encodeMapping(addressable.Elem(), like, depth)
 	}
 	return value.FromGo(v.Interface())
-}
-
-func isBytes(t reflect.Type) bool {
-	return t.Kind() == reflect.Slice && t.Elem() == reflect.TypeFor[byte]()
-}
-
-// isTextForBytes reports whether a node is final text, and does not spell a list of numbers.
-func isTextForBytes(n value.Node) bool {
-	return n.Kind == value.Verbatim || n.Kind == value.Text && !n.HasTemplate() && n.Structured().Kind != value.List
 }
 
 // spells reports whether a scalar decodes to a value.
