@@ -94,10 +94,11 @@ func (c Checkout) fetch(ref, commit string) sh.Script {
 		get += advance
 		checkout = "advance "
 		submodules = ` &&
-` + discardInSubmodules + `g submodule -q sync && g submodule -q foreach --recursive ` + sh.Word(move) + ` && g submodule -q update --init --recursive`
+` + discardInSubmodules + `g submodule -q sync && strictly g submodule -q foreach --recursive ` + sh.Word(move) + ` &&
+strictly g submodule -q update --init --recursive`
 	}
 	return `umask 022
-` + get + fetched + ` || exit
+` + strictly + get + fetched + ` || exit
 ` + have + ` || { echo ` + sh.Word("commit "+commit+" is not in the repository, or no longer at "+c.Version) + ` >&2; exit 1; }
 ` + c.takeBack() + discard + marked(commit, checkout+sh.Word(commit)) + submodules
 }

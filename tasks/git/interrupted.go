@@ -19,26 +19,30 @@ const marker = ".git/hrun-checkout-1"
 // marked runs a checkout of the commit, after [Checkout.takeBack]. The marker stays only if git has changed some
 // files but not all. It is not written if a file has a path that the commit adds, since that would pass for git's.
 //
-// git moves HEAD and succeeds even if it could not write a file. The commits then change places in the marker.
+// git moves HEAD even if it could not write a file. The commits then change places in the marker.
 func marked(commit string, checkout sh.Script) sh.Script {
 	return `{ to=` + sh.Word(commit) + `
 mark() { echo "$1 $2" >` + marker + ` && { ` + atomicwrite.Sync + ` ` + marker + ` 2>/dev/null || :; }; }
 rm -f ` + marker + ` && changes=$(changes --diff-filter=A) &&
 taken=$(entries 2 | on_index 'g diff-files --name-only --diff-filter=MT') || exit
 [ -n "$taken" ] || mark "$base" "$to" || exit
-` + checkout + `
-status=$?
-if [ $status = 0 ]; then
-	rm -f ` + marker + ` && left=$(g status --porcelain --untracked-files=no --ignore-submodules=all) || exit
-	[ -z "$left" ] || { mark "$to" "$base" && base=$to; } || exit
-fi
-if interrupted; then
-	reached=$(half_done) || exit
-	[ -z "$reached" ] || { echo 'git has not updated all files' >&2; exit 1; }
-	rm -f ` + marker + `
-fi
-[ $status = 0 ]; }`
+strictly ` + checkout + ` && rm -f ` + marker + ` || {
+	[ "$base" = "$to" ] || [ "$(g rev-parse --verify -q HEAD)" != "$to" ] || { mark "$to" "$base" && base=$to; } || exit
+	! interrupted || { reached=$(half_done) && [ -z "$reached" ] && rm -f ` + marker + `; }
+	exit 1
+}; }`
 }
+
+// strictly defines a function that runs a command, and also fails if git has gone on after it could not write or
+// remove a file.
+const strictly = `strictly() {
+	said=$(export LC_ALL=C && "$@" 2>&1)
+	status=$?
+	[ -z "$said" ] || printf '%s\n' "$said" >&2
+	case $said in *'error: unable to '* | *'unable to unlink'*) return 1 ;; esac
+	return $status
+}
+`
 
 // halfDone defines these functions, and sets $base to the commit of HEAD, or else to the empty tree:
 //
@@ -113,7 +117,8 @@ if [ -f ` + marker + ` ]; then
 fi
 `
 
-// takeBack returns the files of an interrupted checkout to HEAD. It can itself be interrupted.
+// takeBack returns the files of an interrupted checkout to HEAD. It can itself be interrupted. Attributes
+// come first, since they decide how the others are written.
 func (c Checkout) takeBack() sh.Script {
 	return `scratch=$PWD/.git
 ` + halfDone + `if interrupted; then
@@ -121,7 +126,8 @@ func (c Checkout) takeBack() sh.Script {
 	printf '%s\n' "$reached" | sed -n "s/^remove/100644 $base/p" | on_index 'g rm -qrf --ignore-unmatch .' &&
 	killed=$(list ls-files --killed) || exit
 	[ -z "$killed" ] || { printf 'untracked files are in the way of tracked ones:\n%s\n' "$killed" >&2; exit 1; }
-	printf '%s\n' "$reached" | sed -n 's/^restore	//p' | g checkout-index -f -u --stdin || exit
+	restore() { printf '%s\n' "$reached" | sed -n "/$1/s/^restore	//p" | g checkout-index -f -u --stdin; }
+	restore '[.]gitattributes' && restore . || exit
 ` + c.guardSubmodules() + `fi
 `
 }

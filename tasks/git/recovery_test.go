@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 	"github.com/hrun-dev/hrun/tasks/git"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -197,5 +198,50 @@ func TestFileThatGitCannotWrite(t *testing.T) {
 		applied(t, h, c, 1)
 		wantCommit(t, c, c.Version, "")
 		c.Version = release(t, h, "echo >>large")
+	}
+}
+
+func TestFileThatGitCannotWriteInASubmodule(t *testing.T) {
+	h, c, _, _, _ := scratch(t)
+	run(t, h.Root, "init", "-q", "lib")
+	commit(t, h.Root+"/lib", "code", "first")
+	c.Submodules = true
+	c.Version = release(t, h, `git submodule -q add "$ROOT/lib" lib`)
+	applied(t, h, c, 1)
+	in(t, h, h.Root+"/lib", "head -c 3000000 /dev/zero >large && git add large")
+	commit(t, h.Root+"/lib", "code", "second")
+	c.Version = release(t, h, "git submodule -q update --remote")
+	change, _ := h.Plan(c)
+	if h.Run("trap '' XFSZ; ulimit -f 1024\n"+change.Script()).Status == 0 {
+		t.Error("the update succeeds with a part of the file")
+	}
+}
+
+func TestFileThatGitCannotRemove(t *testing.T) {
+	testenv.NeedRoot(t)
+	h, c, _, _, _ := scratch(t)
+	c.Version = release(t, h, "mkdir d && : >d/old && : >d/kept")
+	applied(t, h, c, 1)
+	c.Version = release(t, h, "rm d/old")
+	in(t, h, c.Path, "chmod a-w d")
+	change, _ := h.Plan(c)
+	if h.Run(sh.Cmd("setpriv", "--bounding-set=-dac_override", "sh", "-c", string(change.Script()))).Status == 0 {
+		t.Error("the update succeeds, and leaves the file")
+	}
+	applied(t, h, c, 1)
+	wantCommit(t, c, c.Version, "")
+}
+
+func TestRecoveryUsesTheAttributesOfHEAD(t *testing.T) {
+	h, c, _, _, _ := scratch(t)
+	older := release(t, h, "echo old >.env")
+	c.Version = older
+	applied(t, h, c, 1)
+	c.Version = release(t, h, "echo new >.env && echo '* text eol=crlf' >.gitattributes")
+	stopAtHEAD(t, h, c)
+	c.Version = older
+	applied(t, h, c, 1)
+	if got := read(t, c.Path+"/.env"); got != "old\n" {
+		t.Errorf("got %q", got)
 	}
 }
