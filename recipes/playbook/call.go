@@ -69,7 +69,7 @@ func newCall(h *recipes.Host, s interp.Invocation, args string, values []vars.St
 		return nil, err
 	}
 	p := program.PlayOf(h)
-	sc.From(s.Place.File, s.Place.Line)
+	sc.SearchFrom(s.Place.File, s.Place.Line)
 	s.Dir = program.SourceDir(p.Context(), p.Inventory, s.Place.File)
 	s.Place.File = filepath.Join(s.Dir, filepath.Base(s.Place.File))
 	s.Become, s.Late = h.Connection.Become.Enabled, program.Built(p.Context())
@@ -143,7 +143,11 @@ func evaluate(sc *scope.Scope, s *interp.Invocation, args string, values []vars.
 	s.Args = ansible.Written(given).At(s.Place)
 	if project.ShortName(s.Action) == "template" && sc.Walk == nil {
 		s.Vars = own
-		s.Own = ansible.Ranked{Locals: ranked.Locals, Secrets: ranked.Secrets}
+		for _, e := range own.Pairs {
+			if _, fromGo := ranked.Locals.Lookup(e.Key); fromGo && view.Extra(e.Key) {
+				s.AboveExtra = append(s.AboveExtra, e.Key)
+			}
+		}
 		s.Facts, err = sc.Facts()
 	}
 	return given.(*jinja.Dict), err

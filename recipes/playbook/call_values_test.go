@@ -1,9 +1,7 @@
 package playbook_test
 
 import (
-	"encoding/json"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -30,16 +28,52 @@ func TestLookupOfACallStartsAtItsGoFile(t *testing.T) {
 	l.expect(l.read("a/conf"), "package 1")
 }
 
-func TestBytesAreText(t *testing.T) {
+func TestCallLeavesRoleNameAlone(t *testing.T) {
 	l := newLab(t, "a")
-	const binary = "\x00\xff{{ 1 }}\r\n"
+	l.write("host_vars/a.yml", "role_name: admin")
+	l.load()
 	l.apply(onAll(func(h *recipes.Host) error {
-		playbook.Call(h, "copy", `{dest: "{{ dir }}/key", content: "{{ data }}"}`, vars.Named("data", []byte(binary)))
-		playbook.Task(h, `copy: {dest: "{{ dir }}/conf", content: "{{ data }}"}`, vars.Named("data", json.RawMessage(`{"a":1}`)))
+		playbook.Call(h, "shell", "echo {{ role_name }} >>{{ dir }}/log")
 		return nil
 	}))
-	key, _ := os.ReadFile(l.dir + "/a/key")
-	l.expect(string(key)+l.read("a/conf"), binary+`{"a":1}`)
+	l.expect(l.read("a/log"), "admin")
+}
+
+func TestBytesGetAWarning(t *testing.T) {
+	l := newLab(t, "a")
+	l.apply(onAll(func(h *recipes.Host) error {
+		playbook.Call(h, "shell", "echo {{ ids | join(',') }} >>{{ dir }}/log", vars.Named("ids", []uint8{51, 52}))
+		return nil
+	}))
+	l.expect(l.read("a/log"), "51,52")
+	if !strings.Contains(fmt.Sprint(l.warnings()), "ids is a slice of bytes") {
+		t.Errorf("got the warnings %q", l.warnings())
+	}
+}
+
+func TestWhatTemplatesMakeOfNestedSecretsIsMasked(t *testing.T) {
+	l := newLab(t, "a")
+	secret := sh.NewSecret("zebra-stripes")
+	source := l.write("t.j2", "{{ nested[0].key | reverse }}")
+	for _, extra := range []string{"other=1", "nested=1"} {
+		l.extra(extra)
+		for _, nested := range []vars.Struct{
+			vars.Named("nested", []struct{ Key sh.Secret }{{secret}}), vars.Named("nested", []map[string]any{{"key": secret}}),
+		} {
+			l.check(onAll(func(h *recipes.Host) error {
+				playbook.Call(h, "template", `{src: `+source+`, dest: "{{ dir }}/call"}`, nested)
+				playbook.Task(h, `template: {src: `+source+`, dest: "{{ dir }}/task"}`, nested)
+				return nil
+			}))
+			var diffs []string
+			for _, e := range l.events {
+				if len(e.Steps) > 0 {
+					diffs = append(diffs, e.Steps[0].Want)
+				}
+			}
+			l.expect(strings.Join(diffs, " "), "(secret) (secret)")
+		}
+	}
 }
 
 func TestGoValuesOutrankExtraVariablesInATemplate(t *testing.T) {

@@ -60,7 +60,8 @@ func Task(h *recipes.Host, yaml string, values ...vars.Struct) recipes.Step {
 // Handler declares a handler in YAML, like [recipes.Host.Handler]. It is written like a [Task], with a
 // name or a topic to listen to, and sees the fields of the structs as they are when the roles of the
 // stage have returned. It cannot be a block, or part of a rolling update. The text of its name identifies
-// it, so in a loop, write the item into the name in Go: to declare it again with other values is an error.
+// it, so in a loop, write the item into the name in Go, and give each its own struct. A second declaration
+// is an error if its values give a template another result, and gets a warning if they may.
 //
 //	validate := playbook.Handler(h, `
 //		name: validate nginx
@@ -213,8 +214,8 @@ func (at source) rank(h *recipes.Host, values []vars.Struct) (ansible.Ranked, er
 	return given, err
 }
 
-// rankHandler is like rank, for a handler. A host has one handler of a name, so it is an error if an earlier
-// declaration has given that other values to work with.
+// rankHandler is like rank, for a handler. A host has one handler of a name, so it compares the values with
+// those of the first declaration.
 func (at source) rankHandler(h *recipes.Host, t *project.Task, values []vars.Struct) (ansible.Ranked, error) {
 	given, err := at.rank(h, values)
 	if err != nil {
@@ -234,12 +235,16 @@ func (at source) rankHandler(h *recipes.Host, t *project.Task, values []vars.Str
 	}
 	sc.From(at.file, at.line)
 	whole, _ := at.parse(program.PlayOf(h), project.NewLoader(project.Options{})) // it is the source of t
-	differing := sc.Differing(*first, given, whole, t.When)
-	if sc.Incomplete {
+	d := sc.Compare(t, whole, *first, given)
+	const advice = "give each its own name in the text, without a template"
+	switch {
+	case sc.Incomplete:
 		return given, program.ErrIncomplete
-	} else if len(differing) == 0 {
-		return given, nil
+	case len(d.Certain) > 0:
+		return given, t.Place.Errorf("two handlers are called %q, and differ in %s; %s", t.Name, strings.Join(d.Certain, ", "), advice)
+	case len(d.Possible) > 0:
+		program.PlayOf(h).Warn("%s", warning.PlaybookTask.Labelf("%s: the handler %q is declared with different values of %s, but runs only with the last; %s",
+			t.Place, t.Name, strings.Join(d.Possible, ", "), advice))
 	}
-	return given, t.Place.Errorf("two handlers are called %q, and differ in %s; give each its own name in the text, without a template",
-		t.Name, strings.Join(differing, ", "))
+	return given, nil
 }

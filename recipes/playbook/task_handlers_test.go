@@ -1,6 +1,7 @@
 package playbook_test
 
 import (
+	"fmt"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -102,20 +103,30 @@ func TestHandlerDeclaredAgainWithOtherValues(t *testing.T) {
 	var text string
 	twice := func(h *recipes.Host) error {
 		for _, item := range []string{"one", "two"} {
-			playbook.Handler(h, text, vars.Named("word", item), vars.Named("same", 1))
+			playbook.Handler(h, text, vars.Named("item", item), vars.Named("site", map[string]string{"item": item, "unit": "web"}))
 		}
 		return nil
 	}
 	l.goRole("roles/app", func(h *recipes.Host, _ *appState) error { return twice(h) })
 	for _, site := range []recipes.Recipe{onAll(twice), l.play("\nroles: [app]")} {
 		for _, text = range []string{
-			`{name: "restart {{ word }}", command: "true"}`,
-			`{name: restart, command: "echo {{ word }}"}`,
-			`{name: restart, command: "true", when: word == "one"}`,
+			`{name: "restart {{ item }}", command: "true"}`,
+			`{name: restart, command: "echo {{ item }}"}`,
+			`{name: restart, command: "true", failed_when: item == "one"}`,
 		} {
-			l.fails("and differ in word;", site)
+			l.fails("and differ in item;", site)
 		}
-		text = `{name: restart, command: "echo word {{ same }}"}`
-		l.apply(site)
+		var warns bool
+		for text, warns = range map[string]bool{
+			`{name: restart, command: "echo item {{ site.unit }}"}`:                  false,
+			`{name: restart, command: "echo {{ item }}", loop: [web]}`:               false,
+			`{name: restart, command: "echo {{ lookup('pipe', 'echo ' + item) }}"}`:  true,
+			`{name: restart, template: {src: ` + l.write("t.j2", "") + `, dest: x}}`: true,
+		} {
+			l.apply(site)
+			if strings.Contains(fmt.Sprint(l.warnings()), "runs only with the last") != warns {
+				t.Errorf("%s: got the warnings %q", text, l.warnings())
+			}
+		}
 	}
 }

@@ -23,9 +23,9 @@ type Invocation struct {
 	Dir    string      // stands for the playbook's
 
 	// For a module that evaluates templates itself; all may be zero.
-	Vars  value.Node
-	Own   vars.Ranked // those of Vars that are Go values, and so rank above -e
-	Facts *jinja.Dict
+	Vars       value.Node
+	AboveExtra []string // those of Vars that are Go values, and so hide a variable of -e
+	Facts      *jinja.Dict
 
 	Become bool
 	Late   bool // it is added during the run, and so is not part of the run's digest
@@ -61,7 +61,6 @@ func (r *Run) Invoke(s Invocation) (*Play, error) {
 	}
 	p.single = &s
 	p.params = []value.Node{s.Vars}
-	r.vars.Mask(s.Own)
 	return p, nil
 }
 
@@ -79,7 +78,15 @@ func (p *Play) Call(ctx context.Context, d program.Driver, host *inventory.Host,
 	if title := around.Step.Title; !jinja.IsTemplate(title) {
 		t.Name = title
 	}
-	s := &Single{Written: &Written{Task: &t}, Vars: p.single.Own, frame: &Frame{play: p, host: host}}
+	s := &Single{Written: &Written{Task: &t}, frame: &Frame{play: p, host: host}}
+	for _, name := range p.single.AboveExtra {
+		n, _ := p.single.Vars.Get(name)
+		v, err := p.run.vars.Plain(n) // which conceals the secrets
+		if err != nil {
+			return r, false, err
+		}
+		s.Vars.Locals = withLocals(s.Vars.Locals, jinja.DictOf(name, v))
+	}
 	var result any
 	err = s.frame.walk(ctx, d, around, s.place(), func(w *walker) error {
 		w.changeVars(func(s vars.State) vars.State { return s.WithSet(invocationResult, nil).WithFacts(p.single.Facts) })

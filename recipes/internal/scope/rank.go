@@ -3,12 +3,11 @@ package scope
 import (
 	"context"
 	"fmt"
-	"maps"
 	"reflect"
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/ansible/inputs"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -143,6 +142,12 @@ func (s *Scope) Rank(fields []decode.FlatField) (vars.Ranked, error) {
 		}
 	}
 	for _, own := range values {
+		for _, n := range appendScalars(nil, own.node) {
+			if n.Secret && n.Text != "" && !slices.Contains(r.Secrets, n.Text) { // the field's type may not show it
+				r.Secrets = append(r.Secrets, n.Text)
+			}
+		}
+		s.warnOfBytes(own)
 		v, err := s.evaluate(r, own)
 		if err != nil {
 			return r, fmt.Errorf("%s: %w", own.name, err)
@@ -155,6 +160,13 @@ func (s *Scope) Rank(fields []decode.FlatField) (vars.Ranked, error) {
 		}
 	}
 	return r, nil
+}
+
+// warnOfBytes is for the content of a file, which cannot be told from a []uint8 of numbers.
+func (s *Scope) warnOfBytes(own ownValue) {
+	if own.bytes && len(own.node.Items) > 0 {
+		program.PlayOf(s.host).Warn("%s", warning.ByteList.Labelf("%s is a slice of bytes, which templates see as a list of numbers; for text, convert it to a string", own.name))
+	}
 }
 
 // AssignedSince returns what the fields have been assigned since an earlier result of [Scope.Rank].
@@ -181,44 +193,13 @@ func (s *Scope) AssignedSince(start vars.Ranked, fields []decode.FlatField) (var
 	return changed, nil
 }
 
-// Differing returns the variables that a task and its conditions mention, and that two uses of it give other values.
-// Assigned ones do not count, since the host has only the latest. The names are sorted.
-func (s *Scope) Differing(a, b vars.Ranked, task value.Node, conditions []value.Node) (names []string) {
-	first, second := s.View(a), s.View(b)
-	mentioned := map[string]bool{}
-	for _, view := range []*vars.View{first, second} {
-		own := map[string]bool{}
-		view.Mention(own, task, false)
-		view.Mention(own, value.Node{Kind: value.List, Items: conditions}, true)
-		maps.Copy(mentioned, own)
-	}
-	for _, name := range slices.Sorted(maps.Keys(mentioned)) {
-		if definition(a, name) == definition(b, name) {
-			continue
-		}
-		x, _, errFirst := first.Var(name)
-		y, _, errSecond := second.Var(name)
-		if errFirst != nil || errSecond != nil || !jinja.Equal(x, y) {
-			names = append(names, name)
-		}
-	}
-	return names
-}
-
-// definition identifies what a role says of a variable, apart from assignments.
-func definition(r vars.Ranked, name string) string {
-	local, _ := r.Locals.Lookup(name)
-	fixed, _ := r.Vars.Get(name)
-	standard, _ := r.Defaults.Get(name)
-	return inputs.Fingerprint(value.Node{Kind: value.List, Items: []value.Node{vars.Written(local), fixed, standard}}.At(value.Place{}))
-}
-
 // ownValue is a value from Go that takes the place of a variable's.
 type ownValue struct {
 	name       string
 	node       value.Node
 	set, local bool
 	included   bool // if set, it ranks like include_vars, and not like set_fact
+	bytes      bool // it is a slice of bytes
 }
 
 func (own ownValue) assign(r *vars.Ranked, v any) {
@@ -233,6 +214,7 @@ func (own ownValue) assign(r *vars.Ranked, v any) {
 // rank adds a field's declaration, and returns its own value if that matters.
 func (s *Scope) rank(r *vars.Ranked, f decode.FlatField) (own ownValue, ok bool, err error) {
 	own = ownValue{name: f.Name, local: !f.Assigned()}
+	own.bytes = f.Value.Kind() == reflect.Slice && f.Value.Type().Elem() == reflect.TypeFor[byte]()
 	b, changed := s.bindingOf(f)
 	var like value.Node
 	switch {

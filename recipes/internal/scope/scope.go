@@ -67,8 +67,8 @@ type Scope struct {
 	source
 	port
 	host *recipes.Host
-	role string // its name; see [Scope.From]
-	Walk *Walk  // nil unless a playbook has called the role
+	role *string // its name; nil unless [Scope.From] has set it
+	Walk *Walk   // nil unless a playbook has called the role
 
 	// Incomplete says that a fact was not known, so that no result or error can be trusted.
 	Incomplete bool
@@ -97,10 +97,16 @@ func Of(h *recipes.Host) (*Scope, error) {
 
 // From names the Go file that evaluates. Without a [Walk], its directory stands for a role's.
 func (s *Scope) From(file string, line int) {
+	s.SearchFrom(file, line)
+	p := program.PlayOf(s.host)
+	s.role = new(program.SourceName(p.Context(), p.Inventory, file))
+}
+
+// SearchFrom is like From, but only for files and plugins: it does not set role_name or role_path.
+func (s *Scope) SearchFrom(file string, line int) {
 	p := program.PlayOf(s.host)
 	dir := paths.Abs(program.SourceDir(p.Context(), p.Inventory, file))
 	s.at = value.Place{File: filepath.Join(dir, filepath.Base(file)), Line: line, Base: dir}
-	s.role = program.SourceName(p.Context(), p.Inventory, file)
 	if s.python != nil {
 		type role struct {
 			*shared
@@ -119,9 +125,11 @@ func (s *Scope) View(r vars.Ranked) *vars.View {
 	sc, magic := vars.Scope{Gather: s.gather, Search: s.dirs, Ahead: s.guessed}, jinja.DictOf("playbook_dir", paths.Abs(s.dirs[0]))
 	if dir := s.at.Base; dir != "" {
 		sc.Search = append([]string{dir}, s.dirs...)
-		magic.Set("role_path", dir)
-		magic.Set("role_name", s.role)
-		magic.Set("ansible_role_name", s.role)
+	}
+	if s.role != nil {
+		magic.Set("role_path", s.at.Base)
+		magic.Set("role_name", *s.role)
+		magic.Set("ansible_role_name", *s.role)
 	}
 	sc.Magic = magic
 	return s.run.ViewOf(&s.host.Host, r.Assign(vars.State{}), r.Over(sc))
