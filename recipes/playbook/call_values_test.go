@@ -17,8 +17,7 @@ import (
 
 func TestLookupOfACallStartsAtItsGoFile(t *testing.T) {
 	l := newSerialLab(t, "a")
-	t.Chdir(l.dir)
-	l.write("call_values_test.go", "another")
+	t.Chdir("..")
 	l.apply(onAll(func(h *recipes.Host) error {
 		playbook.Call(h, "copy", `
 			dest: "{{ dir }}/conf"
