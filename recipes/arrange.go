@@ -107,15 +107,17 @@ func counted(texts []string) map[string]int {
 
 // call is one thing that a role has done: it has added work, declared a handler, or flushed.
 type call struct {
-	Work    // of a flush, only the section
+	Work    // of a flush, only the section and the options
 	handler *Handler
 	flushes int // the number of a flush
 }
 
-// arrange puts the host's work and handlers in their first order. Tasks in YAML stay as they are, since
-// their frame has their order too.
+// endsFlush reports whether the call is the [program.Flush.Rest] of a frame.
+func (c call) endsFlush() bool { return c.Task != nil && c.flush() != nil }
+
+// arrange puts the host's work and handlers in their first order.
 func (h *Host) arrange(scope string) {
-	if h.frame != nil || h.play == nil {
+	if h.play == nil {
 		return
 	}
 	calls := h.calls()
@@ -140,6 +142,19 @@ func (h *Host) arrange(scope string) {
 	moved := stepid.Arrange(program.BuildOf(h.play.Context()).Order, scope, ids, calls)
 	if moved {
 		h.redo(calls, built)
+		h.reorderFrame()
+	}
+}
+
+func (h *Host) reorderFrame() {
+	var calls []*program.Call
+	for _, w := range h.Work {
+		if call := w.framed(); call != nil {
+			calls = append(calls, call)
+		}
+	}
+	if len(calls) > 0 {
+		h.frame.Reorder(calls)
 	}
 }
 
@@ -164,7 +179,7 @@ func (h *Host) calls() (all []call) {
 			next, _ = work[i+1].Task.(handlerTask)
 		}
 		if next.Flush != t.Flush {
-			all = append(all, call{Work: Work{section: w.section}, flushes: t.Flush})
+			all = append(all, call{Work: Work{section: w.section, options: w.options}, flushes: t.Flush})
 		}
 	}
 	declare(len(h.Handlers))
@@ -174,6 +189,7 @@ func (h *Host) calls() (all []call) {
 // redo replaces the host's work with that of the calls. Flushes and messages are numbered as they were built.
 func (h *Host) redo(calls, built []call) {
 	flushes := slices.DeleteFunc(slices.Clone(built), func(c call) bool { return c.flushes == 0 })
+	ends := slices.DeleteFunc(slices.Clone(built), func(c call) bool { return !c.endsFlush() })
 	messages := slices.DeleteFunc(built, func(c call) bool { return !c.debug })
 	h.Work, h.Handlers = nil, nil
 	for _, c := range calls {
@@ -182,9 +198,12 @@ func (h *Host) redo(calls, built []call) {
 			h.Handlers = append(h.Handlers, c.handler)
 		case c.flushes > 0:
 			for _, hd := range h.Handlers {
-				h.Work = append(h.Work, Work{Task: handlerTask{Handler: hd, Flush: flushes[0].flushes}, section: c.section})
+				h.Work = append(h.Work, Work{Task: handlerTask{Handler: hd, Flush: flushes[0].flushes}, section: c.section, options: flushes[0].options})
 			}
 			flushes = flushes[1:]
+		case c.endsFlush():
+			h.Work = append(h.Work, Work{Task: ends[0].Task, section: c.section, options: ends[0].options})
+			ends = ends[1:]
 		case c.debug:
 			c.Task = Message{Name: messages[0].Task.String(), Text: c.Task.(Message).Text}
 			messages = messages[1:]

@@ -38,6 +38,9 @@ type Frame interface {
 	// Seal is called when the roles of the stage have returned.
 	Seal() error
 
+	// Reorder takes all calls of the host, if they have been put in another order since.
+	Reorder([]*Call)
+
 	// Open precedes all of the host's work.
 	Open() Flow
 

@@ -103,6 +103,37 @@ func (f *Frame) Seal() (err error) {
 	return err
 }
 
+// Reorder implements [program.Frame]. Hosts still meet at the nth use of a line, so the tasks of each line
+// trade their sync points and turns.
+func (f *Frame) Reorder(calls []*program.Call) {
+	var ordered []*Single
+	for _, call := range calls {
+		if s, ok := call.Source.(*Single); ok && s.syncPoint != nil {
+			ordered = append(ordered, s)
+		}
+	}
+	listed := map[*Single]bool{}
+	for _, s := range ordered {
+		listed[s] = true
+	}
+	before := map[*Written][]Single{}
+	next := 0
+	for i, s := range f.singles {
+		if listed[s] {
+			before[s.Written] = append(before[s.Written], *s)
+			f.singles[i] = ordered[next]
+			next++
+		}
+	}
+	for _, s := range ordered {
+		old := before[s.Written][0]
+		before[s.Written] = before[s.Written][1:]
+		s.syncPoint = old.syncPoint
+		s.turn = old.turn
+		s.turn.of.data[s.turn.index] = s.Vars
+	}
+}
+
 // Open implements [program.Frame]. As a play does, it gathers facts.
 func (f *Frame) Open() program.Flow {
 	flow := f.flow(f.play.gather.Name, []int{0}, nil)
