@@ -30,8 +30,9 @@ import (
 // that is a mount point or has a group that hrun could not give to a new one. An
 // empty directory keeps its mode and group if the user owns it.
 //
-// Later updates happen in place. The next run finishes an interrupted one, except
-// within a submodule. After a crash, git may ask you to remove its index.lock first.
+// Later updates happen in place, and fail if git cannot write or remove a file. The next
+// run finishes an interrupted one; within a submodule, that needs Force. After a crash, git
+// may ask you to remove its index.lock first.
 //
 // Unless Force is set, modified tracked files cause a [DirtyError], and so do
 // commits that were made in the directory if no branch or tag leads to them.

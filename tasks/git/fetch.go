@@ -94,7 +94,7 @@ func (c Checkout) fetch(ref, commit string) sh.Script {
 		get += advance
 		checkout = "advance "
 		submodules = ` &&
-` + discardInSubmodules + `g submodule -q sync && strictly g submodule -q foreach --recursive ` + sh.Word(move) + ` &&
+` + discardInSubmodules + `g submodule -q sync && g submodule -q foreach --recursive ` + sh.Word(move) + ` &&
 strictly g submodule -q update --init --recursive`
 	}
 	return `umask 022
@@ -135,11 +135,16 @@ const advance = retire + `advance() {
 }
 `
 
-// move runs in each submodule to check out its commit before git recurses.
-const move = advance + `[ "$(git rev-parse HEAD)" = "$sha1" ] || {
+// move runs in each submodule to check out its commit before git recurses. If git has left a file as it
+// was, HEAD goes back, so that the next run does not take the update for complete.
+const move = strictly + advance + `was=$(git rev-parse HEAD)
+[ "$was" = "$sha1" ] || {
 	{ git cat-file -e "$sha1^{commit}" 2>/dev/null || git fetch -q; } &&
 	{ git cat-file -e "$sha1^{commit}" 2>/dev/null || git fetch -q origin "$sha1"; } &&
-	advance "$sha1"
+	strictly advance "$sha1" || {
+		[ "$(git rev-parse HEAD)" = "$was" ] || git update-ref --no-deref HEAD "$was"
+		exit 1
+	}
 } && git submodule -q sync`
 
 // local maps a remote ref to its local name.

@@ -118,13 +118,15 @@ fi
 `
 
 // takeBack returns the files of an interrupted checkout to HEAD. It can itself be interrupted. Attributes
-// come first, since they decide how the others are written.
+// come first, since they decide how the others are written. git rm ignores failures once it has removed one file.
 func (c Checkout) takeBack() sh.Script {
 	return `scratch=$PWD/.git
 ` + halfDone + `if interrupted; then
 	g reset -q && reached=$(half_done) || exit
 	printf '%s\n' "$reached" | sed -n "s/^remove/100644 $base/p" | on_index 'g rm -qrf --ignore-unmatch .' &&
-	killed=$(list ls-files --killed) || exit
+	left=$(half_done) && killed=$(list ls-files --killed) || exit
+	left=$(printf '%s\n' "$left" | sed -n 's/^remove	//p')
+	[ -z "$left" ] || { printf 'git cannot remove these files:\n%s\n' "$left" >&2; exit 1; }
 	[ -z "$killed" ] || { printf 'untracked files are in the way of tracked ones:\n%s\n' "$killed" >&2; exit 1; }
 	restore() { printf '%s\n' "$reached" | sed -n "/$1/s/^restore	//p" | g checkout-index -f -u --stdin; }
 	restore '[.]gitattributes' && restore . || exit

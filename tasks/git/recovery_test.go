@@ -1,6 +1,7 @@
 package git_test
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -217,18 +218,53 @@ func TestFileThatGitCannotWriteInASubmodule(t *testing.T) {
 	}
 }
 
+// failsWithoutPrivileges expects an update to fail for a root that has to respect modes.
+func failsWithoutPrivileges(t *testing.T, h *taskstest.Host, c git.Checkout) {
+	t.Helper()
+	change, err := h.Plan(c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := h.Run(sh.Cmd("setpriv", "--bounding-set=-dac_override", "sh", "-c", string(change.Script())))
+	if !strings.Contains(fmt.Sprint(r.Err()), "d/old") {
+		t.Errorf("the error is %v, want one that names the file", r.Err())
+	}
+}
+
 func TestFileThatGitCannotRemove(t *testing.T) {
 	testenv.NeedRoot(t)
 	h, c, _, _, _ := scratch(t)
-	c.Version = release(t, h, "mkdir d && : >d/old && : >d/kept")
+	c.Version = release(t, h, "mkdir b d && touch b/old b/kept d/old d/kept")
 	applied(t, h, c, 1)
-	c.Version = release(t, h, "rm d/old")
-	in(t, h, c.Path, "chmod a-w d")
-	change, _ := h.Plan(c)
-	if h.Run(sh.Cmd("setpriv", "--bounding-set=-dac_override", "sh", "-c", string(change.Script()))).Status == 0 {
-		t.Error("the update succeeds, and leaves the file")
+	c.Version = release(t, h, "rm b/old d/old")
+	in(t, h, c.Path, "chmod a-w b d")
+	failsWithoutPrivileges(t, h, c)
+	in(t, h, c.Path, "chmod u+w b")
+	failsWithoutPrivileges(t, h, c)
+	applied(t, h, c, 1)
+	wantCommit(t, c, c.Version, "")
+}
+
+func TestFileThatGitCannotRemoveInASubmodule(t *testing.T) {
+	testenv.NeedRoot(t)
+	h, c, _, _, _ := scratch(t)
+	run(t, h.Root, "init", "-q", "lib")
+	in(t, h, h.Root+"/lib", "mkdir d && touch d/old d/kept && git add d")
+	commit(t, h.Root+"/lib", "code", "first")
+	c.Submodules = true
+	c.Version = release(t, h, `git submodule -q add "$ROOT/lib" lib`)
+	applied(t, h, c, 1)
+	in(t, h, h.Root+"/lib", "git rm -q d/old && touch new && git add new")
+	commit(t, h.Root+"/lib", "code", "second")
+	c.Version = release(t, h, "git submodule -q update --remote")
+	in(t, h, c.Path, "chmod a-w lib/d")
+	failsWithoutPrivileges(t, h, c)
+	_, err := h.Plan(c)
+	if !errors.As(err, new(*git.DirtyError)) {
+		t.Errorf("the next plan has the error %v", err)
 	}
-	applied(t, h, c, 1)
+	c.Force = true
+	applied(t, h, c, 2)
 	wantCommit(t, c, c.Version, "")
 }
 
