@@ -118,10 +118,17 @@ func TestHandlerDeclaredAgainWithOtherValues(t *testing.T) {
 		}
 		var warns bool
 		for text, warns = range map[string]bool{
-			`{name: restart, command: "echo item {{ site.unit }}"}`:                  false,
-			`{name: restart, command: "echo {{ item }}", loop: [web]}`:               false,
-			`{name: restart, command: "echo {{ lookup('pipe', 'echo ' + item) }}"}`:  true,
-			`{name: restart, template: {src: ` + l.write("t.j2", "") + `, dest: x}}`: true,
+			`{name: restart, command: "echo item {{ site.unit }}"}`:                      false,
+			`{name: restart, command: "echo {{ item }} {{ site.unit }}", loop: [web]}`:   true,
+			`{name: restart, command: "echo {{ item }}", loop: "{{ [item] }}"}`:          true,
+			`{name: restart, command: "echo {{ registered | default(item) }}"}`:          true,
+			`{name: restart, command: "true", when: "item in registered | default([])"}`: true,
+			`{name: restart, command: "true", when: "item == dir"}`:                      true,
+			`{name: restart, command: "echo {{ site.unit | password_hash }}"}`:           true,
+			`{name: restart, command: "echo {{ [1, 2] | shuffle }} {{ site.unit }}"}`:    true,
+			`{name: restart, command: "echo {{ lookup('template', 't.j2') }}"}`:          true,
+			`{name: restart, assert: {that: item == "two"}}`:                             true,
+			`{name: restart, template: {src: ` + l.write("t.j2", "") + `, dest: x}}`:     true,
 		} {
 			l.apply(site)
 			if strings.Contains(fmt.Sprint(l.warnings()), "runs only with the last") != warns {

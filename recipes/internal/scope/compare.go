@@ -20,36 +20,62 @@ type Difference struct {
 // Compare evaluates the templates of a task with the variables of two uses. Source is the task's YAML.
 // Assigned variables do not count, since the host has only their latest values.
 func (s *Scope) Compare(t *project.Task, source value.Node, a, b vars.Ranked) (d Difference) {
-	differing := slices.DeleteFunc(otherDefinitions(a, b), func(name string) bool { return hides(t, name) })
-	if slices.Contains([]string{"template", "include_tasks", "include_role"}, t.Module) {
+	differing := otherDefinitions(a, b)
+	// These modules evaluate templates or expressions themselves.
+	if slices.Contains([]string{"assert", "debug", "include_role", "include_tasks", "template"}, t.Module) {
 		d.Possible = slices.Clone(differing)
 	}
-	first, second := s.View(a), s.View(b)
+	if t.Loop != nil && t.Loop.Lookup == "template" {
+		d.Possible = slices.Clone(differing)
+	}
 	for _, n := range templatesOf(t, source) {
-		mentioned := map[string]bool{}
-		for _, view := range []*vars.View{first, second} {
-			own := map[string]bool{}
-			view.Mention(own, n, false)
-			maps.Copy(mentioned, own)
+		mentioned := s.mentioned(n, a)
+		maps.Copy(mentioned, s.mentioned(n, b))
+		if mentioned["lookup"] || mentioned["query"] || mentioned["q"] || mentioned["vars"] { // it may read any variable, or have effects
+			d.Possible = append(d.Possible, differing...)
+			continue
 		}
 		names := slices.DeleteFunc(slices.Clone(differing), func(name string) bool { return !mentioned[name] })
 		if len(names) == 0 {
 			continue
 		}
-		hasEffects := mentioned["lookup"] || mentioned["query"] || mentioned["q"]
-		if hasEffects || mentioned["random"] || mentioned["now"] {
+		first, again, second := s.try(t, n, a), s.try(t, n, a), s.try(t, n, b)
+		switch {
+		case first.provisional || second.provisional || !jinja.Equal(first.value, again.value):
 			d.Possible = append(d.Possible, names...)
-			continue
-		}
-		x, errFirst := first.Value(n)
-		y, errSecond := second.Value(n)
-		if errFirst != nil || errSecond != nil {
-			d.Possible = append(d.Possible, names...)
-		} else if !jinja.Equal(x, y) {
+		case !jinja.Equal(first.value, second.value):
 			d.Certain = append(d.Certain, names...)
+		case first.readsOthers || second.readsOthers: // a task may set those
+			d.Possible = append(d.Possible, names...)
 		}
 	}
 	return Difference{sortedOnce(d.Certain), sortedOnce(d.Possible)}
+}
+
+func (s *Scope) mentioned(n value.Node, r vars.Ranked) map[string]bool {
+	names := map[string]bool{}
+	s.View(r).Mention(names, n, false)
+	return names
+}
+
+// trial is what a template of a task gives before the run.
+type trial struct {
+	value       any
+	provisional bool // it has failed or may vary, or has read a variable that only the run can set
+	readsOthers bool // than the values from Go
+}
+
+func (s *Scope) try(t *project.Task, n value.Node, r vars.Ranked) (result trial) {
+	view := s.View(r)
+	view.Observe(func(read vars.Access) {
+		_, fromGo := r.Locals.Lookup(read.Name)
+		result.readsOthers = result.readsOthers || !fromGo
+		result.provisional = result.provisional || read.Missing || isLoopVariable(t, read.Name)
+	})
+	var err error
+	result.value, err = view.Value(n)
+	result.provisional = result.provisional || err != nil || view.Marks().Has(vars.Varies)
+	return result
 }
 
 func sortedOnce(names []string) []string { return slices.Compact(slices.Sorted(slices.Values(names))) }
@@ -74,8 +100,7 @@ func definition(r vars.Ranked, name string) string {
 	return inputs.Fingerprint(value.Node{Kind: value.List, Items: []value.Node{vars.Written(local), fixed, standard}}.At(value.Place{}))
 }
 
-// hides reports whether a task's loop sets a variable.
-func hides(t *project.Task, name string) bool {
+func isLoopVariable(t *project.Task, name string) bool {
 	if t.Loop == nil {
 		return false
 	}
