@@ -39,7 +39,7 @@ func (c *call) tolerateEmpty(m module.Module, given *jinja.Dict) *jinja.Dict {
 			empty = append(empty, name)
 		}
 	}
-	if len(empty) == 0 || !refuses(m, given) {
+	if len(empty) == 0 || mistakeIn(m, given) == nil {
 		return given
 	}
 	older := &jinja.Dict{}
@@ -49,7 +49,7 @@ func (c *call) tolerateEmpty(m module.Module, given *jinja.Dict) *jinja.Dict {
 	for _, name := range empty {
 		older.Set(name, "")
 	}
-	if refuses(m, older) {
+	if mistakeIn(m, older) != nil {
 		return given
 	}
 	c.notice(warning.AnsibleVersion.Labelf(`%s: a template that prints nothing is used as text for %s; in Ansible 2.19 and later `+
@@ -57,14 +57,17 @@ func (c *call) tolerateEmpty(m module.Module, given *jinja.Dict) *jinja.Dict {
 	return older
 }
 
-// refuses reports whether a call is invalid on every host.
-func refuses(m module.Module, given *jinja.Dict) bool {
+// mistakeIn returns why a call is invalid on every host, or nil.
+func mistakeIn(m module.Module, given *jinja.Dict) error {
 	args, err := m.Bind(given)
 	if err != nil { // the bridge may take it
-		return false
+		return nil
 	}
 	err = m.Rehearse(args)
-	return err != nil && !module.IsUnsupported(err)
+	if module.IsUnsupported(err) {
+		return nil
+	}
+	return err
 }
 
 // bind is like [module.Module.Bind]. An action has all the arguments that Ansible's has, so

@@ -72,6 +72,12 @@ func (c *call) simulate(action string) (module.Result, error) {
 	if k.Err != nil {
 		return nil, invalidError{k.Err}
 	}
+	if m := c.run.modules[name]; !c.bridges(action) {
+		err := mistakeIn(m, c.tolerateEmpty(m, given))
+		if err != nil {
+			return nil, invalidError{err}
+		}
+	}
 	stand := c.run.StandInFor(name)
 	output := c.inRecipe.output(c.host, c.title())
 	stand.Title = c.title()

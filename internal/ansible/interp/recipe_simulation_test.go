@@ -87,6 +87,18 @@ func TestSimulatedTaskFindsAMisspelledVariable(t *testing.T) {
 	}
 }
 
+func TestSimulatedTaskFindsAnInvalidArgument(t *testing.T) {
+	for state, fails := range map[string]bool{"dir": true, "directory": false} {
+		world := simulate(t, func(h *recipes.Host) error {
+			playbook.Task(h, `{name: make, file: {path: /x, state: "{{ word }}"}}`, &word{Word: state})
+			return nil
+		})
+		if got := world.Apply(); strings.Contains(got, "make, failed") != fails {
+			t.Errorf("%s: got:\n%s", state, got)
+		}
+	}
+}
+
 func TestSimulatedTaskAfterAnEarlierPlay(t *testing.T) {
 	site := func(text string) *recipes.Play {
 		return recipestest.Build(t, recipestest.Inventory(t, "a\n"), onAll(func(h *recipes.Host) error {
