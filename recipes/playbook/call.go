@@ -40,7 +40,8 @@ import (
 // constant. The call cannot be part of a read-only stage, or of [recipes.Host.RollingUpdate].
 //
 // On a simulated host, a call changes something the first time and whenever its arguments differ,
-// unless its module only reads or runs a command. World.Outputs sets its result.
+// unless its module only reads or runs a command. World.Outputs sets its result. The module does not
+// read its local files there, so a test cannot find a missing source or an error in a template file.
 func Call(h *recipes.Host, module, args string, values ...vars.Struct) recipes.Step {
 	_, file, line, _ := runtime.Caller(1)
 	noteCaller(h, program.CallSite())
@@ -144,8 +145,8 @@ func evaluate(sc *scope.Scope, s *interp.Invocation, args string, values []vars.
 	if project.ShortName(s.Action) == "template" && sc.Walk == nil {
 		s.Vars = own
 		for _, e := range own.Pairs {
-			if _, fromGo := ranked.Locals.Lookup(e.Key); fromGo && view.Extra(e.Key) {
-				s.AboveExtra = append(s.AboveExtra, e.Key)
+			if _, fromGo := ranked.Locals.Lookup(e.Key); fromGo {
+				s.FromGo = append(s.FromGo, e.Key)
 			}
 		}
 		s.Facts, err = sc.Facts()

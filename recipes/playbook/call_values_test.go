@@ -1,7 +1,10 @@
 package playbook_test
 
 import (
+	"errors"
 	"fmt"
+	"net"
+	"net/url"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -38,17 +41,35 @@ func TestCallLeavesRoleNameAlone(t *testing.T) {
 	l.expect(l.read("a/log"), "admin")
 }
 
-func TestBytesGetAWarning(t *testing.T) {
+func TestValuesThatAreNotTextGetAWarning(t *testing.T) {
 	l := newLab(t, "a")
-	l.apply(onAll(func(h *recipes.Host) error {
-		playbook.Call(h, "shell", "echo {{ ids | join(',') }} >>{{ dir }}/log", vars.Named("ids", []uint8{51, 52}))
-		return nil
-	}))
-	l.expect(l.read("a/log"), "51,52")
-	if !strings.Contains(fmt.Sprint(l.warnings()), "ids is a slice of bytes") {
-		t.Errorf("got the warnings %q", l.warnings())
+	for _, c := range []struct {
+		value      any
+		text, says string
+	}{
+		{[]uint8{51, 52}, "[51, 52]", "[]byte as a list"},
+		{struct{ Key []byte }{[]byte("3")}, "{'key': [51]}", "[]byte as a list"},
+		{map[string]any{"mac": net.HardwareAddr{1}}, "{'mac': [1]}", "net.HardwareAddr as a list"},
+		{[]*url.Userinfo{url.User("ann")}, "[{}]", "url.Userinfo as a mapping"},
+		{errors.New("failed"), "{}", "as a mapping"},
+		{net.IPv4(10, 0, 0, 1), "10.0.0.1", ""},
+		{struct{ Key []byte }{}, "{'key': []}", ""},
+		{ownStringer{1}, "{'port': 1}", ""},
+	} {
+		l.apply(onAll(func(h *recipes.Host) error {
+			playbook.Call(h, "copy", `{dest: "{{ dir }}/conf", content: "is {{ v }}"}`, vars.Named("v", c.value))
+			return nil
+		}))
+		l.expect(l.read("a/conf"), "is "+c.text)
+		if got := strings.Join(l.warnings(), "\n"); !strings.Contains(got, c.says) || c.says == "" && got != "" {
+			t.Errorf("%T: got the warnings %q", c.value, got)
+		}
 	}
 }
+
+type ownStringer struct{ Port int }
+
+func (ownStringer) String() string { return "server" }
 
 func TestWhatTemplatesMakeOfNestedSecretsIsMasked(t *testing.T) {
 	l := newLab(t, "a")
@@ -75,15 +96,15 @@ func TestWhatTemplatesMakeOfNestedSecretsIsMasked(t *testing.T) {
 	}
 }
 
-func TestGoValuesOutrankExtraVariablesInATemplate(t *testing.T) {
+func TestGoValuesOutrankAllVariablesInATemplate(t *testing.T) {
 	l := newLab(t, "a")
-	source := l.write("t.j2", "{{ word }} {{ other }}")
+	source := l.write("t.j2", "{{ word }} {{ other }} {{ groups }}")
 	l.extra("word=extra", "other=extra")
 	l.apply(onAll(func(h *recipes.Host) error {
-		playbook.Call(h, "template", `{src: `+source+`, dest: "{{ dir }}/conf"}`, vars.Named("word", "go"))
+		playbook.Call(h, "template", `{src: `+source+`, dest: "{{ dir }}/conf"}`, vars.Named("word", "go"), vars.Named("groups", "adm"))
 		return nil
 	}))
-	l.expect(l.read("a/conf"), "go extra")
+	l.expect(l.read("a/conf"), "go extra adm")
 }
 
 func TestScriptThatYAMLJoinsGetsAWarning(t *testing.T) {

@@ -26,7 +26,6 @@ const (
 	BastionKey             Name = "bastion-key"
 	BeyondPlan             Name = "beyond-plan"
 	BrokenInclude          Name = "broken-include"
-	ByteList               Name = "byte-list"
 	CAExpiry               Name = "ca-expiry"
 	ClusterOverride        Name = "cluster-override"
 	CorosyncChange         Name = "corosync-change"
@@ -82,6 +81,7 @@ const (
 	NoCrashTest            Name = "no-crash-test"
 	NoMatch                Name = "no-match"
 	NoStandby              Name = "no-standby"
+	NotText                Name = "not-text"
 	OtherSystem            Name = "other-system"
 	OutsideLimit           Name = "outside-limit"
 	OverwrittenField       Name = "overwritten-field"
@@ -130,12 +130,12 @@ const (
 // Names returns all names, sorted.
 func Names() []Name {
 	return []Name{
-		AfterVariable, AnsibleDifference, AnsibleVersion, BastionKey, BeyondPlan, BrokenInclude, ByteList, CAExpiry, ClusterOverride, CorosyncChange, DanglingLink, DatabaseEncoding, DatabaseHost, DatabaseNoPassword, DatabasePrivilege, DatabaseSecondPassword, DecimalMode,
+		AfterVariable, AnsibleDifference, AnsibleVersion, BastionKey, BeyondPlan, BrokenInclude, CAExpiry, ClusterOverride, CorosyncChange, DanglingLink, DatabaseEncoding, DatabaseHost, DatabaseNoPassword, DatabasePrivilege, DatabaseSecondPassword, DecimalMode,
 		DefaultMode, DefaultStatsPassword, DerivedDefault, DroppedScript, DuplicateKey, ExperimentalProvider, FactCache, FailedNotifier, FailedPart, FenceRace, FencingOff, FilePermissions,
 		FirewalldClients, FirewalldConflict, ForeignLink, FormerLogin, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, HAProxySharedPort, HostRecord,
 		IdleNotifier, IgnoredGoRole, IgnoredInventory, IgnoredPlugin, IgnoredSetting, InheritedPaid, InventoryProgram, IrreversibleChange, JoinedLines,
 		Leftover, LeftoverHandler, LeftoverKept, LinkDown, LocalFile, LockHeld, MaintenanceMode, MissingHandler, MissingValue, MixedVersions, MoveRolledBack, NameResolution, NoCrashTest,
-		NoMatch, NoStandby, OtherSystem, OutsideLimit, OverwrittenField, OverwrittenFile, PackageLists, PackagesInstalling, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
+		NoMatch, NoStandby, NotText, OtherSystem, OutsideLimit, OverwrittenField, OverwrittenFile, PackageLists, PackagesInstalling, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
 		RepositoryEnabled, RulesAtBoot, RuntimeChange, SecretPlaceholder, SecretShown, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,
 		SysctlAtBoot, UFWRuleKept, UnboundParameters, UncheckedDaemon, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnprotectedLogin, UnprotectedReboot, UnreachableAccount, UnreachedTask,
 		UnreviewedChange, UnselectedResult, UntestedAnsible, UnusedAcceptance, UnusedCASetting, UnusedVariable, UnwritableState, VarsPlugin, VaryingTask, WorkerLost,

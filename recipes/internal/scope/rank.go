@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/diag/warning"
@@ -147,7 +148,7 @@ func (s *Scope) Rank(fields []decode.FlatField) (vars.Ranked, error) {
 				r.Secrets = append(r.Secrets, n.Text)
 			}
 		}
-		s.warnOfBytes(own)
+		s.warnOfText(own)
 		v, err := s.evaluate(r, own)
 		if err != nil {
 			return r, fmt.Errorf("%s: %w", own.name, err)
@@ -162,11 +163,16 @@ func (s *Scope) Rank(fields []decode.FlatField) (vars.Ranked, error) {
 	return r, nil
 }
 
-// warnOfBytes is for the content of a file, which cannot be told from a []uint8 of numbers.
-func (s *Scope) warnOfBytes(own ownValue) {
-	if own.bytes && len(own.node.Items) > 0 {
-		program.PlayOf(s.host).Warn("%s", warning.ByteList.Labelf("%s is a slice of bytes, which templates see as a list of numbers; for text, convert it to a string", own.name))
+// warnOfText cannot convert the value, since a template may use its parts: a []byte is also a []uint8.
+func (s *Scope) warnOfText(own ownValue) {
+	if own.textual == nil {
+		return
 	}
+	name, seen := own.textual.String(), "a mapping of its fields"
+	if own.textual.Kind() == reflect.Slice {
+		name, seen = strings.Replace(name, "[]uint8", "[]byte", 1), "a list of numbers"
+	}
+	program.PlayOf(s.host).Warn("%s", warning.NotText.Labelf("%s: templates see a %s as %s; for its text, pass a string", own.name, name, seen))
 }
 
 // AssignedSince returns what the fields have been assigned since an earlier result of [Scope.Rank].
@@ -198,8 +204,8 @@ type ownValue struct {
 	name       string
 	node       value.Node
 	set, local bool
-	included   bool // if set, it ranks like include_vars, and not like set_fact
-	bytes      bool // it is a slice of bytes
+	included   bool         // if set, it ranks like include_vars, and not like set_fact
+	textual    reflect.Type // see [decode.Textual]
 }
 
 func (own ownValue) assign(r *vars.Ranked, v any) {
@@ -214,7 +220,6 @@ func (own ownValue) assign(r *vars.Ranked, v any) {
 // rank adds a field's declaration, and returns its own value if that matters.
 func (s *Scope) rank(r *vars.Ranked, f decode.FlatField) (own ownValue, ok bool, err error) {
 	own = ownValue{name: f.Name, local: !f.Assigned()}
-	own.bytes = f.Value.Kind() == reflect.Slice && f.Value.Type().Elem() == reflect.TypeFor[byte]()
 	b, changed := s.bindingOf(f)
 	var like value.Node
 	switch {
@@ -249,9 +254,10 @@ func (s *Scope) rank(r *vars.Ranked, f decode.FlatField) (own ownValue, ok bool,
 	}
 	own.node, err = decode.Encode(f.Value, like)
 	if err != nil {
-		err = fmt.Errorf("%s: %w", f.Name, err)
+		return own, true, fmt.Errorf("%s: %w", f.Name, err)
 	}
-	return own, true, err
+	own.textual = decode.Textual(f.Value)
+	return own, true, nil
 }
 
 // evaluate returns a final value. It has templates only in a vars.YAML, which may read the variables so far.
