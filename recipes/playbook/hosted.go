@@ -88,8 +88,9 @@ func (b *building) handler(h *recipes.Host, at source, values []vars.Struct) *re
 	}
 	action := yamlHandler{at.text}
 	b.written[action] = y
+	variables := at.handlerVariables(h, y.Tasks[0], values)
 	b.atEnd = append(b.atEnd, func() {
-		y.Vars, err = at.rankHandler(h, y.Tasks[0], values)
+		y.Vars, err = variables()
 		if err != nil {
 			addError(h, err)
 		}

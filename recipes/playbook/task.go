@@ -82,7 +82,7 @@ func Handler(h *recipes.Host, yaml string, values ...vars.Struct) *recipes.Handl
 		addError(h, err)
 		return h.Handler("handler in YAML", program.Interpreted{}) // it never runs
 	}
-	return h.Handler(written.Title, frame.Handler(written, func() (ansible.Ranked, error) { return at.rankHandler(h, written.Task, values) }))
+	return h.Handler(written.Title, frame.Handler(written, at.handlerVariables(h, written.Task, values)))
 }
 
 func addError(h *recipes.Host, err error) {
@@ -215,37 +215,44 @@ func (at source) rank(h *recipes.Host, values []vars.Struct) (ansible.Ranked, er
 	return given, err
 }
 
-// rankHandler is like rank, for a handler. A host has one handler of a name, so it compares the values with
-// those of the first declaration.
-func (at source) rankHandler(h *recipes.Host, t *project.Task, values []vars.Struct) (ansible.Ranked, error) {
-	given, err := at.rank(h, values)
-	if err != nil {
-		return given, err
+// handlerVariables returns a function that is like rank, for when the roles have returned.
+func (at source) handlerVariables(h *recipes.Host, t *project.Task, values []vars.Struct) func() (ansible.Ranked, error) {
+	use := scope.Use{Given: scope.SnapshotOf(scope.Fields(values...))}
+	return func() (_ ansible.Ranked, err error) {
+		use.Vars, err = at.rank(h, values)
+		if err != nil {
+			return use.Vars, err
+		}
+		return use.Vars, at.checkRepeat(h, t, &use)
 	}
+}
+
+// checkRepeat compares a declaration of a handler with the first, since a host has only one handler of a name.
+func (at source) checkRepeat(h *recipes.Host, t *project.Task, use *scope.Use) error {
 	type key struct {
 		host *recipes.Host
 		text string
 	}
-	first := program.PerBuild(program.PlayOf(h).Context(), key{h, at.text}, func() *ansible.Ranked { return &given })
-	if first == &given {
-		return given, nil
+	first := program.PerBuild(program.PlayOf(h).Context(), key{h, at.text}, func() *scope.Use { return use })
+	if first == use {
+		return nil
 	}
 	sc, err := scope.Of(h)
 	if err != nil {
-		return given, err
+		return err
 	}
 	sc.From(at.file, at.line)
 	whole, _ := at.parse(program.PlayOf(h), project.NewLoader(project.Options{})) // it is the source of t
-	d := sc.Compare(t, whole, *first, given)
+	d := sc.Compare(t, whole, *first, *use)
 	const advice = "give each its own name in the text, without a template"
 	switch {
 	case sc.Incomplete:
-		return given, program.ErrIncomplete
+		return program.ErrIncomplete
 	case len(d.Certain) > 0:
-		return given, t.Place.Errorf("two handlers are called %q, and differ in %s; %s", t.Name, strings.Join(d.Certain, ", "), advice)
+		return t.Place.Errorf("two handlers are called %q, and differ in %s; %s", t.Name, strings.Join(d.Certain, ", "), advice)
 	case len(d.Possible) > 0:
 		program.PlayOf(h).Warn("%s", warning.PlaybookTask.Labelf("%s: the handler %q is declared with different values of %s, but runs only with the last; %s",
 			t.Place, t.Name, strings.Join(d.Possible, ", "), advice))
 	}
-	return given, nil
+	return nil
 }

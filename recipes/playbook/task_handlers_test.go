@@ -137,3 +137,25 @@ func TestHandlerDeclaredAgainWithOtherValues(t *testing.T) {
 		}
 	}
 }
+
+func TestHandlerDeclaredAgainWithAnOverwrittenField(t *testing.T) {
+	l := newLab(t, "a")
+	var text string
+	twice := func(h *recipes.Host) error {
+		var w word
+		for _, w.Word = range []string{"one", "two"} {
+			playbook.Handler(h, text, &w)
+		}
+		return nil
+	}
+	l.goRole("roles/app", func(h *recipes.Host, _ *appState) error { return twice(h) })
+	for _, site := range []recipes.Recipe{onAll(twice), l.play("\nroles: [app]")} {
+		var warns bool
+		for text, warns = range map[string]bool{`{name: restart, command: "echo {{ word }}"}`: true, `{name: restart, command: echo word}`: false} {
+			l.apply(site)
+			if strings.Contains(fmt.Sprint(l.warnings()), "values of word, but runs only with the last") != warns {
+				t.Errorf("%s: got the warnings %q", text, l.warnings())
+			}
+		}
+	}
+}

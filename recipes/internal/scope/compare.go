@@ -8,7 +8,9 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/value/decode"
 )
 
 // Difference says how two uses of a task differ. The names are those of variables, and sorted.
@@ -17,10 +19,42 @@ type Difference struct {
 	Possible []string // they may do so, but only the run can tell
 }
 
+// Use is what one use of a task has given it.
+type Use struct {
+	Vars  vars.Ranked
+	Given Snapshot // from the time of the use, which may be before Vars were read
+}
+
+// Snapshot identifies the values of fields, by name.
+type Snapshot map[string]string
+
+// SnapshotOf evaluates nothing, so it has no effects.
+func SnapshotOf(fields []decode.FlatField) Snapshot {
+	sums := Snapshot{}
+	for _, f := range fields {
+		if !f.Assigned() {
+			sums[f.Name] = stepid.Of(f.Value.Interface()).Sum()
+		}
+	}
+	return sums
+}
+
+// overwritten returns the fields that two uses have given different values, but that are equal by now.
+func overwritten(a, b Use) (names []string) {
+	for name, sum := range a.Given {
+		if other, has := b.Given[name]; has && other != sum && definition(a.Vars, name) == definition(b.Vars, name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
 // Compare evaluates the templates of a task with the variables of two uses. Source is the task's YAML.
 // Assigned variables do not count, since the host has only their latest values.
-func (s *Scope) Compare(t *project.Task, source value.Node, a, b vars.Ranked) (d Difference) {
-	differing := otherDefinitions(a, b)
+func (s *Scope) Compare(t *project.Task, source value.Node, earlier, later Use) (d Difference) {
+	a, b := earlier.Vars, later.Vars
+	lost := overwritten(earlier, later)
+	differing := slices.Concat(otherDefinitions(a, b), lost)
 	// These modules evaluate templates or expressions themselves.
 	if slices.Contains([]string{"assert", "debug", "include_role", "include_tasks", "template"}, t.Module) {
 		d.Possible = slices.Clone(differing)
@@ -46,6 +80,8 @@ func (s *Scope) Compare(t *project.Task, source value.Node, a, b vars.Ranked) (d
 		case !jinja.Equal(first.value, second.value):
 			d.Certain = append(d.Certain, names...)
 		case first.readsOthers || second.readsOthers: // a task may set those
+			d.Possible = append(d.Possible, names...)
+		case slices.ContainsFunc(lost, func(name string) bool { return mentioned[name] }):
 			d.Possible = append(d.Possible, names...)
 		}
 	}
