@@ -75,7 +75,7 @@ func (c *call) simulate(action string) (module.Result, error) {
 	if m := c.run.modules[name]; !c.bridges(action) {
 		err := mistakeIn(m, c.tolerateEmpty(m, given))
 		if err != nil {
-			return nil, invalidError{err}
+			return nil, err
 		}
 	}
 	stand := c.run.StandInFor(name)

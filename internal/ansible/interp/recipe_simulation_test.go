@@ -88,13 +88,16 @@ func TestSimulatedTaskFindsAMisspelledVariable(t *testing.T) {
 }
 
 func TestSimulatedTaskFindsAnInvalidArgument(t *testing.T) {
-	for state, fails := range map[string]bool{"dir": true, "directory": false} {
+	for _, c := range []struct {
+		state, keywords string
+		fails           bool
+	}{{"dir", "", true}, {"directory", "", false}, {"dir", "failed_when: false", false}} {
 		world := simulate(t, func(h *recipes.Host) error {
-			playbook.Task(h, `{name: make, file: {path: /x, state: "{{ word }}"}}`, &word{Word: state})
+			playbook.Task(h, `{name: make, file: {path: /x, state: "{{ word }}"}, `+c.keywords+`}`, &word{Word: c.state})
 			return nil
 		})
-		if got := world.Apply(); strings.Contains(got, "make, failed") != fails {
-			t.Errorf("%s: got:\n%s", state, got)
+		if got := world.Apply(); strings.Contains(got, "make, failed") != c.fails {
+			t.Errorf("%+v: got:\n%s", c, got)
 		}
 	}
 }
