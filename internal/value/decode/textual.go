@@ -4,6 +4,8 @@ import (
 	"encoding"
 	"fmt"
 	"reflect"
+	"runtime/debug"
+	"slices"
 	"strings"
 )
 
@@ -46,8 +48,14 @@ func implements[T any](v reflect.Value) bool {
 	return reflect.PointerTo(v.Type()).Implements(reflect.TypeFor[T]())
 }
 
-// isStandard goes by the rule of the go command, that only the paths of other modules start with a domain.
+// isStandard reports whether a type is from none of the program's modules, whose paths need not have a domain.
 func isStandard(t reflect.Type) bool {
-	first, _, _ := strings.Cut(t.PkgPath(), "/")
-	return first != "" && first != "main" && !strings.Contains(first, ".")
+	path := t.PkgPath()
+	first, _, _ := strings.Cut(path, "/")
+	if path == "" || path == "main" || strings.Contains(first, ".") {
+		return false
+	}
+	info, ok := debug.ReadBuildInfo()
+	has := func(m *debug.Module) bool { return strings.HasPrefix(strings.TrimSuffix(path, "_test")+"/", m.Path+"/") }
+	return ok && !has(&info.Main) && !slices.ContainsFunc(info.Deps, has)
 }
