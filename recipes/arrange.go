@@ -26,9 +26,14 @@ func (p *Play) arrange() {
 			continue
 		}
 		var names []string
+		anyMoved := false
 		for _, h := range s.Hosts {
 			names = append(names, h.Name)
-			h.arrange(stepid.Sum(scope, ids[i], h.Name))
+			moved := h.arrange(stepid.Sum(scope, ids[i], h.Name))
+			anyMoved = anyMoved || moved
+		}
+		if anyMoved {
+			s.reorderFrames()
 		}
 		if s.Once {
 			stepid.Arrange(build.Order, scope+ids[i], names, s.Hosts)
@@ -107,18 +112,15 @@ func counted(texts []string) map[string]int {
 
 // call is one thing that a role has done: it has added work, declared a handler, or flushed.
 type call struct {
-	Work    // of a flush, only the section and the options
+	Work    // of a flush, only the section
 	handler *Handler
 	flushes int // the number of a flush
 }
 
-// endsFlush reports whether the call is the [program.Flush.Rest] of a frame.
-func (c call) endsFlush() bool { return c.Task != nil && c.flush() != nil }
-
-// arrange puts the host's work and handlers in their first order.
-func (h *Host) arrange(scope string) {
+// arrange puts the host's work and handlers in their first order, and reports whether that has moved any.
+func (h *Host) arrange(scope string) (moved bool) {
 	if h.play == nil {
-		return
+		return false
 	}
 	calls := h.calls()
 	ids := callIDs(calls)
@@ -131,7 +133,7 @@ func (h *Host) arrange(scope string) {
 		}
 	}
 	if ambiguous(calls, ids) {
-		return
+		return false
 	}
 	for i, c := range calls {
 		if c.branch != nil {
@@ -139,22 +141,27 @@ func (h *Host) arrange(scope string) {
 		}
 	}
 	built := slices.Clone(calls)
-	moved := stepid.Arrange(program.BuildOf(h.play.Context()).Order, scope, ids, calls)
+	moved = stepid.Arrange(program.BuildOf(h.play.Context()).Order, scope, ids, calls)
 	if moved {
 		h.redo(calls, built)
-		h.reorderFrame()
 	}
+	return moved
 }
 
-func (h *Host) reorderFrame() {
-	var calls []*program.Call
-	for _, w := range h.Work {
-		if call := w.framed(); call != nil {
-			calls = append(calls, call)
+func (s *Stage) reorderFrames() {
+	for _, h := range s.Hosts {
+		if h.frame == nil {
+			continue
 		}
-	}
-	if len(calls) > 0 {
-		h.frame.Reorder(calls)
+		var work []program.Framed
+		for _, w := range h.Work {
+			if task := w.framed(); task != nil {
+				work = append(work, program.Framed{Task: task})
+			} else if w.endsFlush() {
+				work = append(work, program.Framed{Flush: w.flush()})
+			}
+		}
+		h.frame.Reorder(work, h.declaredHandlers())
 	}
 }
 
@@ -179,7 +186,7 @@ func (h *Host) calls() (all []call) {
 			next, _ = work[i+1].Task.(handlerTask)
 		}
 		if next.Flush != t.Flush {
-			all = append(all, call{Work: Work{section: w.section, options: w.options}, flushes: t.Flush})
+			all = append(all, call{Work: Work{section: w.section}, flushes: t.Flush})
 		}
 	}
 	declare(len(h.Handlers))
@@ -189,21 +196,21 @@ func (h *Host) calls() (all []call) {
 // redo replaces the host's work with that of the calls. Flushes and messages are numbered as they were built.
 func (h *Host) redo(calls, built []call) {
 	flushes := slices.DeleteFunc(slices.Clone(built), func(c call) bool { return c.flushes == 0 })
-	ends := slices.DeleteFunc(slices.Clone(built), func(c call) bool { return !c.endsFlush() })
 	messages := slices.DeleteFunc(built, func(c call) bool { return !c.debug })
 	h.Work, h.Handlers = nil, nil
-	for _, c := range calls {
+	for i, c := range calls {
 		switch {
 		case c.handler != nil:
 			h.Handlers = append(h.Handlers, c.handler)
 		case c.flushes > 0:
+			var at *options
+			if i+1 < len(calls) && calls[i+1].endsFlush() {
+				at = calls[i+1].options
+			}
 			for _, hd := range h.Handlers {
-				h.Work = append(h.Work, Work{Task: handlerTask{Handler: hd, Flush: flushes[0].flushes}, section: c.section, options: flushes[0].options})
+				h.Work = append(h.Work, Work{Task: handlerTask{Handler: hd, Flush: flushes[0].flushes}, section: c.section, options: at})
 			}
 			flushes = flushes[1:]
-		case c.endsFlush():
-			h.Work = append(h.Work, Work{Task: ends[0].Task, section: c.section, options: ends[0].options})
-			ends = ends[1:]
 		case c.debug:
 			c.Task = Message{Name: messages[0].Task.String(), Text: c.Task.(Message).Text}
 			messages = messages[1:]

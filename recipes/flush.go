@@ -14,6 +14,12 @@ func (w Work) flush() program.Flush {
 	return w.options.flush
 }
 
+// endsFlush reports whether the work is a [program.Flush.Rest].
+func (w Work) endsFlush() bool {
+	_, isFlow := w.Task.(program.Flow)
+	return isFlow && w.flush() != nil
+}
+
 // Flush runs pending handlers at this point in the host's tasks, so that later
 // tasks can rely on, say, a restart. It covers the handlers declared so far,
 // except those in a rolling update. A handler that is notified again runs

@@ -38,8 +38,9 @@ type Frame interface {
 	// Seal is called when the roles of the stage have returned.
 	Seal() error
 
-	// Reorder takes all calls of the host, if they have been put in another order since.
-	Reorder([]*Call)
+	// Reorder takes the host's tasks, flushes and handlers again, after the work of any host of the stage has been
+	// put in another order. It must be called once for each frame of the stage, since hosts wait for each other.
+	Reorder([]Framed, []Declared)
 
 	// Open precedes all of the host's work.
 	Open() Flow
@@ -47,6 +48,12 @@ type Frame interface {
 	// Flush adds a flush to the host's work, and Last returns the one that ends the stage.
 	Flush(Caller) Flush
 	Last() Flush
+}
+
+// Framed is a task or a flush of a [Frame]. One field is set.
+type Framed struct {
+	Task  *Call
+	Flush Flush
 }
 
 // Flush is a place where a [Frame] runs handlers.

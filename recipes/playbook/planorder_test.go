@@ -122,3 +122,33 @@ func TestPlanPairsTheTurnsOfRunOnce(t *testing.T) {
 	l.must(l.applyPlan(made, r))
 	l.expect(l.read("b/log"), "ann=ann bob=bob cyd=cyd")
 }
+
+// Host b is slow, so a would start a migration early unless it waits for b at the same item.
+func TestHostsOfAPlanWaitForEachOtherInItsOrder(t *testing.T) {
+	t.Parallel()
+	for name, flushes := range map[string]bool{"tasks": false, "handlers": true} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a", "b")
+			names := map[string][]string{"a": {"ann", "bob", "cyd"}, "b": {"ann", "bob", "cyd"}}
+			r := onAll(func(h *recipes.Host) error {
+				playbook.Task(h, "ping:")
+				for _, name := range names[h.Name] {
+					stop := playbook.Task(h, `shell: "[ {{ inventory_hostname }} = a ] || sleep 0.2; echo `+name+` >>`+l.dir+`/all"`)
+					migrate := `{name: migrate ` + name + `, shell: "echo migrated >>` + l.dir + `/all", run_once: true}`
+					if flushes {
+						stop.Notify(playbook.Handler(h, migrate))
+						h.Flush()
+					} else {
+						playbook.Task(h, migrate)
+					}
+				}
+				return nil
+			})
+			made, _, err := recipes.Must(l.client().Prepare(l.Context(), r)).Plan(l.Context())
+			l.must(err)
+			names = map[string][]string{"a": {"cyd", "bob", "ann"}, "b": {"bob", "cyd", "ann"}}
+			l.must(l.applyPlan(made, r))
+			l.expect(l.read("all"), "ann ann migrated bob bob migrated cyd cyd migrated")
+		})
+	}
+}

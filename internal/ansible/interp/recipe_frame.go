@@ -28,6 +28,8 @@ type Frame struct {
 	host  *inventory.Host // as the recipe has it
 	stage int
 
+	reordered bool // see [Frame.Reorder]
+
 	singles  []*Single
 	declared map[string]*Single // the handlers
 	unsealed []func() error
@@ -78,15 +80,19 @@ func (f *Frame) Task(w *Written, given vars.Ranked, late bool) (*Single, error) 
 		s.after = f.last
 		return s, w.once
 	}
-	s.syncPoint = f.syncPointAt(w.Node.Place, w.sum)
-	s.turn = addTurn(f.turns, w, given)
-	f.singles = append(f.singles, s)
+	f.addTask(s)
 	f.play.recipe.singles = append(f.play.recipe.singles, s)
 	return s, nil
 }
 
+func (f *Frame) addTask(s *Single) {
+	s.syncPoint = f.syncPointAt(s.Node.Place, s.sum)
+	s.turn = addTurn(f.turns, s.Written, s.Vars)
+	f.singles = append(f.singles, s)
+}
+
 func (f *Frame) syncPointAt(at value.Place, sum string) *syncPoint {
-	key := syncPointKey{stage: f.stage, place: at, sum: sum}
+	key := syncPointKey{stage: stageKey{f.stage, f.reordered}, place: at, sum: sum}
 	f.times[key]++
 	key.time = f.times[key]
 	f.last = f.play.recipe.take(key, f.last)
@@ -103,40 +109,31 @@ func (f *Frame) Seal() (err error) {
 	return err
 }
 
-// Reorder implements [program.Frame]. Hosts still meet at the nth use of a line, so the tasks of each line
-// trade their sync points and turns.
-func (f *Frame) Reorder(calls []*program.Call) {
-	var ordered []*Single
-	for _, call := range calls {
-		if s, ok := call.Source.(*Single); ok && s.syncPoint != nil {
-			ordered = append(ordered, s)
+// Reorder implements [program.Frame]. The sync points are taken again, as by a build in that order.
+func (f *Frame) Reorder(work []program.Framed, handlers []program.Declared) {
+	f.reordered = true
+	f.singles = nil
+	f.last = nil
+	clear(f.times)
+	clear(f.turns)
+	for _, w := range work {
+		if l, ok := w.Flush.(*flush); ok {
+			l.syncPoint = f.syncPointAt(l.syncPoint.place, "")
+		} else {
+			f.addTask(w.Task.Source.(*Single))
 		}
 	}
-	listed := map[*Single]bool{}
-	for _, s := range ordered {
-		listed[s] = true
-	}
-	before := map[*Written][]Single{}
-	next := 0
-	for i, s := range f.singles {
-		if listed[s] {
-			before[s.Written] = append(before[s.Written], *s)
-			f.singles[i] = ordered[next]
-			next++
+	for _, declared := range handlers {
+		if s := f.declared[declared.Name]; s != nil {
+			s.syncPoint = f.syncPointAt(s.syncPoint.place, s.syncPoint.sum)
+			f.singles = append(f.singles, s)
 		}
-	}
-	for _, s := range ordered {
-		old := before[s.Written][0]
-		before[s.Written] = before[s.Written][1:]
-		s.syncPoint = old.syncPoint
-		s.turn = old.turn
-		s.turn.of.data[s.turn.index] = s.Vars
 	}
 }
 
 // Open implements [program.Frame]. As a play does, it gathers facts.
 func (f *Frame) Open() program.Flow {
-	flow := f.flow(f.play.gather.Name, []int{0}, nil)
+	flow := f.flow(f.play.gather.Name, func() []int { return []int{0} }, nil)
 	flow.First = func(host string) []*program.Step {
 		w := &walker{Play: f.play, host: host, inRecipe: &recipePosition{frame: f, around: &program.Surroundings{}, position: []int{0}}}
 		sc := w.inRecipe.scope(f.play)
@@ -149,10 +146,11 @@ func (f *Frame) Open() program.Flow {
 	return flow
 }
 
-// flow returns a flow that stands for no task of the recipe. Work may be nil.
-func (f *Frame) flow(name string, place []int, work func(*walker) error) program.Flow {
+// flow returns a flow that stands for no task of the recipe. Work may be nil. The place is read during
+// the run, since later hosts of the build change the ranks.
+func (f *Frame) flow(name string, place func() []int, work func(*walker) error) program.Flow {
 	run := func(ctx context.Context, d program.Driver, around *program.Surroundings) (program.Result, bool, error) {
-		return program.Result{}, true, f.walk(ctx, d, around, place, work)
+		return program.Result{}, true, f.walk(ctx, d, around, place(), work)
 	}
 	return program.Flow{Name: name, Sharing: f.play, Call: &program.Call{Run: run, Frame: f}}
 }

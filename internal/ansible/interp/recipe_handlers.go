@@ -154,22 +154,23 @@ func (r *handlerRun) runScript() error {
 // flush implements [program.Flush].
 type flush struct {
 	frame     *Frame
-	syncPoint *syncPoint // nil for the last one, and during the run
+	at        program.Caller // zero for the last one
+	syncPoint *syncPoint     // nil for the last one, and during the run
 	last      bool
 }
 
 // Flush implements [program.Frame].
 func (f *Frame) Flush(at program.Caller) program.Flush {
 	if program.Built(f.play.run.options.Context) {
-		return flush{frame: f, syncPoint: f.last}
+		return &flush{frame: f, at: at, syncPoint: f.last}
 	}
-	return flush{frame: f, syncPoint: f.syncPointAt(value.Place{File: at.String()}, "")}
+	return &flush{frame: f, at: at, syncPoint: f.syncPointAt(value.Place{File: at.String()}, "")}
 }
 
 // Last implements [program.Frame].
-func (f *Frame) Last() program.Flush { return flush{frame: f, last: true} }
+func (f *Frame) Last() program.Flush { return &flush{frame: f, last: true} }
 
-func (l flush) place(within int) []int {
+func (l *flush) place(within int) []int {
 	switch {
 	case l.last:
 		return []int{math.MaxInt, within}
@@ -179,10 +180,10 @@ func (l flush) place(within int) []int {
 	return []int{l.syncPoint.rank, math.MaxInt, within}
 }
 
-func (l flush) Handler(name string) program.Flow {
+func (l *flush) Handler(name string) program.Flow {
 	s := l.frame.declared[name]
 	m := program.Marker{Name: name, Action: program.Interpreted{}}
-	flow := l.frame.flow(m.String(), l.place(s.syncPoint.rank), func(w *walker) error {
+	flow := l.frame.flow(m.String(), func() []int { return l.place(s.syncPoint.rank) }, func(w *walker) error {
 		i := slices.IndexFunc(w.handlers, func(h handler) bool { return h.marker == name })
 		if l.last {
 			w.handlers.claim(w, i)
@@ -193,8 +194,12 @@ func (l flush) Handler(name string) program.Flow {
 	return flow
 }
 
-func (l flush) Rest() program.Flow {
-	return l.frame.flow("other handlers", l.place(math.MaxInt), func(w *walker) error {
+func (l *flush) Rest() program.Flow {
+	flow := l.frame.flow("other handlers", func() []int { return l.place(math.MaxInt) }, func(w *walker) error {
 		return w.flush(w.inRecipe.scope(w.Play), l.last)
 	})
+	if !l.last {
+		flow.Call.Data = l.at.Short()
+	}
+	return flow
 }

@@ -21,16 +21,22 @@ type syncPoint struct {
 
 // syncPointKey is the same on all hosts that have a task.
 type syncPointKey struct {
-	stage int
+	stage stageKey
 	place value.Place // in the recipe
 	sum   string      // of the task's YAML
 	time  int         // counts the host's uses of that line, from 1
 }
 
+// stageKey gives a stage new sync points once its work is in another order.
+type stageKey struct {
+	index     int
+	reordered bool
+}
+
 // syncOrder merges the orders in which hosts have their tasks. Each host's is kept, unless it contradicts
 // an earlier one's.
 type syncOrder struct {
-	order map[int][]*syncPoint // by stage
+	order map[stageKey][]*syncPoint
 	byKey map[syncPointKey]*syncPoint
 }
 
@@ -40,7 +46,7 @@ func (all *syncOrder) take(key syncPointKey, last *syncPoint) *syncPoint {
 		return t
 	}
 	if all.byKey == nil {
-		all.order = map[int][]*syncPoint{}
+		all.order = map[stageKey][]*syncPoint{}
 		all.byKey = map[syncPointKey]*syncPoint{}
 	}
 	t := &syncPoint{syncPointKey: key}
