@@ -56,6 +56,7 @@ func isStandard(t reflect.Type) bool {
 		return false
 	}
 	info, ok := debug.ReadBuildInfo()
-	has := func(m *debug.Module) bool { return strings.HasPrefix(strings.TrimSuffix(path, "_test")+"/", m.Path+"/") }
+	dir := strings.TrimSuffix(path, "_test") + "/"
+	has := func(m *debug.Module) bool { return strings.HasPrefix(dir, m.Path+"/") }
 	return ok && !has(&info.Main) && !slices.ContainsFunc(info.Deps, has)
 }
