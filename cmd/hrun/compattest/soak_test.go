@@ -40,7 +40,11 @@ func TestSoakEarlierBuilds(t *testing.T) {
 				record(t, name, got)
 			}
 			for build := range got {
-				for _, d := range differences(recorded(t, name, build), got[build]) {
+				found := differences(recorded(t, name, build), got[build])
+				for _, correction := range patterns(t, "corrected.txt", build+" "+name+": ") { // a wrong result may come from a race
+					found = without(found, correction)
+				}
+				for _, d := range found {
 					t.Errorf("%s: %s\nrecorded %s\n%s %s", name, d.name, encode(d.was), build, encode(d.is))
 				}
 			}
