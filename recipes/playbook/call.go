@@ -74,7 +74,7 @@ func newCall(h *recipes.Host, s interp.Invocation, args string, values []vars.St
 	s.Dir = program.SourceDir(p.Context(), p.Inventory, s.Place.File)
 	s.Place.File = filepath.Join(s.Dir, filepath.Base(s.Place.File))
 	s.Become, s.Late = h.Connection.Become.Enabled, program.Built(p.Context())
-	given, err := evaluate(sc, &s, args, values)
+	given, err := evaluate(h, sc, &s, args, values)
 	if sc.Incomplete {
 		return nil, program.ErrIncomplete
 	} else if err != nil {
@@ -114,7 +114,7 @@ func newCall(h *recipes.Host, s interp.Invocation, args string, values []vars.St
 }
 
 // evaluate sets the arguments of a call, and what its module needs to evaluate templates itself.
-func evaluate(sc *scope.Scope, s *interp.Invocation, args string, values []vars.Struct) (*jinja.Dict, error) {
+func evaluate(h *recipes.Host, sc *scope.Scope, s *interp.Invocation, args string, values []vars.Struct) (*jinja.Dict, error) {
 	written, err := value.ParseYAML([]byte(decode.Unindented(args)), value.Place{File: "the arguments"})
 	switch {
 	case err != nil:
@@ -145,8 +145,14 @@ func evaluate(sc *scope.Scope, s *interp.Invocation, args string, values []vars.
 	if project.ShortName(s.Action) == "template" && sc.Walk == nil {
 		s.Vars = own
 		for _, e := range own.Pairs {
-			if _, fromGo := ranked.Locals.Lookup(e.Key); fromGo {
-				s.FromGo = append(s.FromGo, e.Key)
+			_, fromGo := ranked.Locals.Lookup(e.Key)
+			switch {
+			case !fromGo:
+			case view.Extra(e.Key):
+				s.AboveExtra = append(s.AboveExtra, e.Key)
+			case view.IsMagic(e.Key): // the file may mean either
+				program.PlayOf(h).Warn("%s", warning.PlaybookTask.Labelf("%s:%d: in the template file, %s is Ansible's own variable, and not the value from Go; "+
+					"to use that, give it another name", filepath.Base(s.Place.File), s.Place.Line, e.Key))
 			}
 		}
 		s.Facts, err = sc.Facts()

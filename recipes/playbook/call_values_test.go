@@ -96,15 +96,18 @@ func TestWhatTemplatesMakeOfNestedSecretsIsMasked(t *testing.T) {
 	}
 }
 
-func TestGoValuesOutrankAllVariablesInATemplate(t *testing.T) {
+func TestGoValuesOutrankExtraButNotMagicVariablesInATemplate(t *testing.T) {
 	l := newLab(t, "a")
-	source := l.write("t.j2", "{{ word }} {{ other }} {{ groups }}")
+	source := l.write("t.j2", "{{ word }} {{ other }} {{ groups.all | join }}")
 	l.extra("word=extra", "other=extra")
 	l.apply(onAll(func(h *recipes.Host) error {
 		playbook.Call(h, "template", `{src: `+source+`, dest: "{{ dir }}/conf"}`, vars.Named("word", "go"), vars.Named("groups", "adm"))
 		return nil
 	}))
-	l.expect(l.read("a/conf"), "go extra adm")
+	l.expect(l.read("a/conf"), "go extra a")
+	if got := l.warnings(); len(got) != 1 || !strings.Contains(got[0], "groups is Ansible's own variable") {
+		t.Errorf("got the warnings %q", got)
+	}
 }
 
 func TestScriptThatYAMLJoinsGetsAWarning(t *testing.T) {

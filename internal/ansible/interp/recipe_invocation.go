@@ -23,9 +23,9 @@ type Invocation struct {
 	Dir    string      // stands for the playbook's
 
 	// For a module that evaluates templates itself; all may be zero.
-	Vars   value.Node
-	FromGo []string // those of Vars that are Go values, and so hide all other variables
-	Facts  *jinja.Dict
+	Vars       value.Node
+	AboveExtra []string // those of Vars that are Go values, and so hide a variable of -e
+	Facts      *jinja.Dict
 
 	Become bool
 	Late   bool // it is added during the run, and so is not part of the run's digest
@@ -79,7 +79,7 @@ func (p *Play) Call(ctx context.Context, d program.Driver, host *inventory.Host,
 		t.Name = title
 	}
 	s := &Single{Written: &Written{Task: &t}, frame: &Frame{play: p, host: host}}
-	for _, name := range p.single.FromGo {
+	for _, name := range p.single.AboveExtra {
 		n, _ := p.single.Vars.Get(name)
 		v, err := p.run.vars.Plain(n) // which conceals the secrets
 		if err != nil {

@@ -21,6 +21,12 @@ type Task interface {
 	LoginKeywords() (remoteUser, connection *value.Node) // may be nil
 }
 
+// IsMagic reports whether Ansible itself defines a variable.
+func (v *View) IsMagic(name string) bool {
+	got, err := v.magic(name)
+	return err != nil || !isMissing(got)
+}
+
 // magic returns a variable that Ansible itself defines, or the zero [jinja.Undefined].
 func (v *View) magic(name string) (any, error) {
 	if v.run.analysis != nil {
