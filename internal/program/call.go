@@ -38,8 +38,8 @@ type Frame interface {
 	// Seal is called when the roles of the stage have returned.
 	Seal() error
 
-	// Reorder takes the host's tasks, flushes and handlers again, after the work of any host of the stage has been
-	// put in another order. It must be called once for each frame of the stage, since hosts wait for each other.
+	// Reorder gives the frame the host's tasks, flushes and handlers in their new order. Hosts wait for each
+	// other, so if the order of one has changed, it must be called for every frame of the stage.
 	Reorder([]Framed, []Declared)
 
 	// Open precedes all of the host's work.

@@ -105,21 +105,32 @@ func TestLoopInAnyOrderIsAppliedAsPlanned(t *testing.T) {
 	}
 }
 
-// The hosts had one order when the plan was made, so each gets the result of run_once for its own item.
-func TestPlanPairsTheTurnsOfRunOnce(t *testing.T) {
-	l := newLab(t, "a", "b")
-	names := map[string][]string{"a": {"ann", "bob", "cyd"}, "b": {"ann", "bob", "cyd"}}
+// orders has the items of each host's loop.
+type orders map[string][]string
+
+// applyInOtherOrders makes a plan in which hosts a and b have ann, bob and cyd, and applies it with other orders.
+func (l *lab) applyInOtherOrders(role func(h *recipes.Host, names []string)) {
+	l.Helper()
+	names := orders{"a": {"ann", "bob", "cyd"}, "b": {"ann", "bob", "cyd"}}
 	r := onAll(func(h *recipes.Host) error {
-		for _, name := range names[h.Name] {
-			playbook.Task(h, `{set_fact: {got: "{{ word }}"}, run_once: true}`, &word{Word: name})
-			say(h, "{{ word }}={{ got }}", &word{Word: name})
-		}
+		role(h, names[h.Name])
 		return nil
 	})
 	made, _, err := recipes.Must(l.client().Prepare(l.Context(), r)).Plan(l.Context())
 	l.must(err)
-	names = map[string][]string{"a": {"cyd", "ann", "bob"}, "b": {"bob", "cyd", "ann"}}
+	names = orders{"a": {"cyd", "bob", "ann"}, "b": {"bob", "ann", "cyd"}}
 	l.must(l.applyPlan(made, r))
+}
+
+// The hosts had one order when the plan was made, so each gets the result of run_once for its own item.
+func TestPlanPairsTheTurnsOfRunOnce(t *testing.T) {
+	l := newLab(t, "a", "b")
+	l.applyInOtherOrders(func(h *recipes.Host, names []string) {
+		for _, name := range names {
+			playbook.Task(h, `{set_fact: {got: "{{ word }}"}, run_once: true}`, &word{Word: name})
+			say(h, "{{ word }}={{ got }}", &word{Word: name})
+		}
+	})
 	l.expect(l.read("b/log"), "ann=ann bob=bob cyd=cyd")
 }
 
@@ -129,25 +140,23 @@ func TestHostsOfAPlanWaitForEachOtherInItsOrder(t *testing.T) {
 	for name, flushes := range map[string]bool{"tasks": false, "handlers": true} {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t, "a", "b")
-			names := map[string][]string{"a": {"ann", "bob", "cyd"}, "b": {"ann", "bob", "cyd"}}
-			r := onAll(func(h *recipes.Host) error {
+			l.applyInOtherOrders(func(h *recipes.Host, names []string) {
 				playbook.Task(h, "ping:")
-				for _, name := range names[h.Name] {
+				for _, name := range names {
 					stop := playbook.Task(h, `shell: "[ {{ inventory_hostname }} = a ] || sleep 0.2; echo `+name+` >>`+l.dir+`/all"`)
 					migrate := `{name: migrate ` + name + `, shell: "echo migrated >>` + l.dir + `/all", run_once: true}`
-					if flushes {
+					switch {
+					case !flushes:
+						playbook.Task(h, migrate)
+					case name == "ann": // a flush of another line
 						stop.Notify(playbook.Handler(h, migrate))
 						h.Flush()
-					} else {
-						playbook.Task(h, migrate)
+					default:
+						stop.Notify(playbook.Handler(h, migrate))
+						h.Flush()
 					}
 				}
-				return nil
 			})
-			made, _, err := recipes.Must(l.client().Prepare(l.Context(), r)).Plan(l.Context())
-			l.must(err)
-			names = map[string][]string{"a": {"cyd", "bob", "ann"}, "b": {"bob", "cyd", "ann"}}
-			l.must(l.applyPlan(made, r))
 			l.expect(l.read("all"), "ann ann migrated bob bob migrated cyd cyd migrated")
 		})
 	}

@@ -127,6 +127,8 @@ func TestHandlerDeclaredAgainWithOtherValues(t *testing.T) {
 			`{name: restart, command: "echo {{ site.unit | password_hash }}"}`:           true,
 			`{name: restart, command: "echo {{ [1, 2] | shuffle }} {{ site.unit }}"}`:    true,
 			`{name: restart, command: "echo {{ lookup('template', 't.j2') }}"}`:          true,
+			`{name: restart, command: "echo {{ vars['it' + 'em'] }}"}`:                   true,
+			`{name: restart, command: "true", with_template: t.j2}`:                      true,
 			`{name: restart, assert: {that: item == "two"}}`:                             true,
 			`{name: restart, template: {src: ` + l.write("t.j2", "") + `, dest: x}}`:     true,
 		} {
@@ -158,4 +160,21 @@ func TestHandlerDeclaredAgainWithAnOverwrittenField(t *testing.T) {
 			}
 		}
 	}
+}
+
+// Only b has the first tasks, so they move the flush that a has already got.
+func TestHandlerOfAnImportedRoleRunsOnceAtAFlush(t *testing.T) {
+	l := newLab(t, "a", "b")
+	l.write("roles/app/tasks/main.yml", `[{shell: "[ {{ inventory_hostname }} = a ] || sleep 0.2; echo stopped >>`+l.dir+`/all", notify: migrate}]`)
+	l.write("roles/app/handlers/main.yml", `[{name: migrate, shell: "echo migrated >>`+l.dir+`/all", run_once: true}]`)
+	l.apply(onAll(func(h *recipes.Host) error {
+		if h.Name == "b" {
+			playbook.Task(h, "ping:")
+			playbook.Task(h, "ping:")
+		}
+		playbook.Task(h, `import_role: {name: `+l.dir+`/roles/app}`)
+		h.Flush()
+		return nil
+	}))
+	l.expect(l.read("all"), "stopped stopped migrated")
 }

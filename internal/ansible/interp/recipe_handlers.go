@@ -198,7 +198,7 @@ func (l *flush) Rest() program.Flow {
 	flow := l.frame.flow("other handlers", func() []int { return l.place(math.MaxInt) }, func(w *walker) error {
 		return w.flush(w.inRecipe.scope(w.Play), l.last)
 	})
-	if !l.last {
+	if !l.last { // so that a plan does not put the flush of one line in the place of another's
 		flow.Call.Data = l.at.Short()
 	}
 	return flow

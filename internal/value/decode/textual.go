@@ -16,7 +16,7 @@ func Textual(v reflect.Value) reflect.Type {
 	for v.Kind() == reflect.Pointer || v.Kind() == reflect.Interface {
 		v = v.Elem()
 	}
-	if !v.IsValid() || v.IsZero() || implements[encoding.TextMarshaler](v) || implements[revealer](v) {
+	if !v.IsValid() || v.IsZero() || implements[encoding.TextMarshaler](v) || isSecret(v.Type()) {
 		return nil
 	}
 	var parts []reflect.Value
@@ -29,7 +29,8 @@ func Textual(v reflect.Value) reflect.Type {
 			parts = append(parts, item)
 		}
 	case reflect.Struct:
-		if implements[error](v) || implements[fmt.Stringer](v) && isStandard(v.Type()) {
+		hasStandardText := implements[fmt.Stringer](v) && isStandard(v.Type())
+		if hasStandardText || implements[error](v) {
 			return v.Type()
 		}
 		for _, f := range fieldsOf(v) {
