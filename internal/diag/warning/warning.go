@@ -33,6 +33,7 @@ const (
 	DatabaseEncoding       Name = "database-encoding"
 	DatabaseHost           Name = "database-host"
 	DatabaseNoPassword     Name = "database-no-password"
+	DatabaseOtherAccount   Name = "database-other-account"
 	DatabasePrivilege      Name = "database-privilege"
 	DatabaseSecondPassword Name = "database-second-password"
 	DecimalMode            Name = "decimal-mode"
@@ -96,6 +97,7 @@ const (
 	RepositoryEnabled      Name = "repository-enabled"
 	RulesAtBoot            Name = "rules-at-boot"
 	RuntimeChange          Name = "runtime-change"
+	SecretInUnit           Name = "secret-in-unit"
 	SecretPlaceholder      Name = "secret-placeholder"
 	SecretShown            Name = "secret-shown"
 	ServiceInterruption    Name = "service-interruption"
@@ -103,6 +105,7 @@ const (
 	SplitBrain             Name = "split-brain"
 	SSHSetup               Name = "ssh-setup"
 	StageFailed            Name = "stage-failed"
+	SubmountFlags          Name = "submount-flags"
 	SysctlAtBoot           Name = "sysctl-at-boot"
 	UFWRuleKept            Name = "ufw-rule-kept"
 	UnboundParameters      Name = "unbound-parameters"
@@ -130,14 +133,14 @@ const (
 // Names returns all names, sorted.
 func Names() []Name {
 	return []Name{
-		AfterVariable, AnsibleDifference, AnsibleVersion, BastionKey, BeyondPlan, BrokenInclude, CAExpiry, ClusterOverride, CorosyncChange, DanglingLink, DatabaseEncoding, DatabaseHost, DatabaseNoPassword, DatabasePrivilege, DatabaseSecondPassword, DecimalMode,
+		AfterVariable, AnsibleDifference, AnsibleVersion, BastionKey, BeyondPlan, BrokenInclude, CAExpiry, ClusterOverride, CorosyncChange, DanglingLink, DatabaseEncoding, DatabaseHost, DatabaseNoPassword, DatabaseOtherAccount, DatabasePrivilege, DatabaseSecondPassword, DecimalMode,
 		DefaultMode, DefaultStatsPassword, DerivedDefault, DroppedScript, DuplicateKey, ExperimentalProvider, FactCache, FailedNotifier, FailedPart, FenceRace, FencingOff, FilePermissions,
 		FirewalldClients, FirewalldConflict, ForeignLink, FormerLogin, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, HAProxySharedPort, HostRecord,
 		IdleNotifier, IgnoredGoRole, IgnoredInventory, IgnoredPlugin, IgnoredSetting, InheritedPaid, InventoryProgram, IrreversibleChange, JoinedLines,
 		Leftover, LeftoverHandler, LeftoverKept, LinkDown, LocalFile, LockHeld, MaintenanceMode, MissingHandler, MissingValue, MixedVersions, MoveRolledBack, NameResolution, NoCrashTest,
 		NoMatch, NoStandby, NotText, OtherSystem, OutsideLimit, OverwrittenField, OverwrittenFile, PackageLists, PackagesInstalling, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
-		RepositoryEnabled, RulesAtBoot, RuntimeChange, SecretPlaceholder, SecretShown, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,
-		SysctlAtBoot, UFWRuleKept, UnboundParameters, UncheckedDaemon, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnprotectedLogin, UnprotectedReboot, UnreachableAccount, UnreachedTask,
+		RepositoryEnabled, RulesAtBoot, RuntimeChange, SecretInUnit, SecretPlaceholder, SecretShown, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,
+		SubmountFlags, SysctlAtBoot, UFWRuleKept, UnboundParameters, UncheckedDaemon, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnprotectedLogin, UnprotectedReboot, UnreachableAccount, UnreachedTask,
 		UnreviewedChange, UnselectedResult, UntestedAnsible, UnusedAcceptance, UnusedCASetting, UnusedVariable, UnwritableState, VarsPlugin, VaryingTask, WorkerLost,
 	}
 }
