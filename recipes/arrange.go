@@ -114,7 +114,7 @@ func counted(texts []string) map[string]int {
 type call struct {
 	Work    // of a flush, only the section
 	handler *Handler
-	flushes int // the number of a flush
+	flushed *flushCall
 }
 
 // arrange puts the host's work and handlers in their first order, and reports whether that has moved any.
@@ -122,8 +122,9 @@ func (h *Host) arrange(scope string) (moved bool) {
 	if h.play == nil {
 		return false
 	}
-	calls := h.calls()
-	ids := callIDs(calls)
+	idle, others := h.calls()
+	calls := slices.Concat(idle, others) // in another order, an idle flush may have work
+	ids := h.callIDs(calls)
 	count := counted(ids)
 	canExpand := !h.expanding && program.BuildOf(h.play.Context()).OrderScope == ""
 	for i, c := range calls {
@@ -165,73 +166,97 @@ func (s *Stage) reorderFrames() {
 	}
 }
 
-// calls lists each handler before the first flush that covers it.
-func (h *Host) calls() (all []call) {
+// calls lists each handler before the first flush that covers it. Idle has the flushes that came too early to add work.
+func (h *Host) calls() (idle, all []call) {
 	listed := 0
 	declare := func(n int) {
 		for ; listed < n; listed++ {
 			all = append(all, call{handler: h.Handlers[listed]})
 		}
 	}
+	var flushes []*flushCall
+	addFlush := func(in section) {
+		f := &flushCall{section: in}
+		flushes = append(flushes, f)
+		all = append(all, call{Work: Work{section: in}, flushed: f})
+	}
 	work := unmerged(h.Work)
 	for i, w := range work {
-		t, isFlush := w.Task.(handlerTask)
-		if !isFlush {
+		t, isHandler := w.Task.(handlerTask)
+		switch {
+		case w.endsFlush():
+			addFlush(w.section)
+		case !isHandler:
 			all = append(all, call{Work: w})
-			continue
-		}
-		declare(slices.Index(h.Handlers, t.Handler) + 1)
-		var next handlerTask
-		if i+1 < len(work) {
-			next, _ = work[i+1].Task.(handlerTask)
-		}
-		if next.Flush != t.Flush {
-			all = append(all, call{Work: Work{section: w.section}, flushes: t.Flush})
+		default:
+			declare(slices.Index(h.Handlers, t.Handler) + 1)
+			if w.flush() == nil && !continuesFlush(work[i+1:], t.Flush) {
+				addFlush(w.section)
+			}
 		}
 	}
 	declare(len(h.Handlers))
-	return all
+
+	firstWithWork := len(h.flushes) - len(flushes)
+	for i, f := range h.flushes {
+		if i < firstWithWork {
+			idle = append(idle, call{Work: Work{section: f.section}, flushed: &f})
+		} else {
+			flushes[i-firstWithWork].caller = f.caller
+		}
+	}
+	return idle, all
 }
 
-// redo replaces the host's work with that of the calls. Flushes and messages are numbered as they were built.
+// continuesFlush reports whether the work starts with a handler of the flush that has this number.
+func continuesFlush(work []Work, number int) bool {
+	if len(work) == 0 {
+		return false
+	}
+	t, isHandler := work[0].Task.(handlerTask)
+	return isHandler && t.Flush == number
+}
+
+// redo replaces the host's work with that of the calls. Messages are numbered as they were built.
 func (h *Host) redo(calls, built []call) {
-	flushes := slices.DeleteFunc(slices.Clone(built), func(c call) bool { return c.flushes == 0 })
 	messages := slices.DeleteFunc(built, func(c call) bool { return !c.debug })
-	h.Work, h.Handlers = nil, nil
-	for i, c := range calls {
+	frame := h.frame
+	h.Work, h.Handlers, h.flushes = nil, nil, nil
+	h.frame = h.outerFrame
+	for _, c := range calls {
 		switch {
 		case c.handler != nil:
+			h.adoptFrame(c.handler.Action)
 			h.Handlers = append(h.Handlers, c.handler)
-		case c.flushes > 0:
-			var at *options
-			if i+1 < len(calls) && calls[i+1].endsFlush() {
-				at = calls[i+1].options
-			}
-			for _, hd := range h.Handlers {
-				h.Work = append(h.Work, Work{Task: handlerTask{Handler: hd, Flush: flushes[0].flushes}, section: c.section, options: at})
-			}
-			flushes = flushes[1:]
+		case c.flushed != nil:
+			h.addFlush(*c.flushed)
 		case c.debug:
 			c.Task = Message{Name: messages[0].Task.String(), Text: c.Task.(Message).Text}
 			messages = messages[1:]
-			fallthrough
+			h.Work = append(h.Work, c.Work)
 		default:
+			if c.framed() != nil {
+				h.frame = frame
+			}
 			h.Work = append(h.Work, c.Work)
 		}
 	}
+	h.frame = frame
 	h.dropRolling()
 	h.merge()
 }
 
 // callIDs identifies each call by its title and its block and, among namesakes, by its content and by the
 // steps that it refers to.
-func callIDs(calls []call) []string {
+func (h *Host) callIDs(calls []call) []string {
 	ids := make([]string, len(calls))
 	for i, c := range calls {
 		switch {
 		case c.handler != nil:
 			ids[i] = "handler " + c.handler.Name
-		case c.flushes > 0:
+		case c.flushed != nil && h.frame != nil: // hosts meet at the flush of one line
+			ids[i] = "flush " + c.flushed.caller.Short()
+		case c.flushed != nil:
 			ids[i] = "flush"
 		default:
 			ids[i] = "task " + c.title()

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 // Package playbook adds its work to hosts as a [program.Flow], in place of a task.
@@ -31,6 +32,13 @@ func (h *Host) adoptCall(w Work) {
 			h.play.declareTags(slices.Concat(call.Tags...))
 			h.play.moreTags = h.play.moreTags || call.MoreTags
 		}
+	}
+}
+
+// adoptFrame records the frame of a handler in YAML.
+func (h *Host) adoptFrame(do tasks.Action) {
+	if in, ok := do.(program.Interpreted); ok && in.Frame != nil {
+		h.frame = in.Frame
 	}
 }
 

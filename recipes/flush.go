@@ -29,16 +29,26 @@ func (w Work) endsFlush() bool {
 // If a handler fails, the remaining tasks are skipped, as after any failed
 // task.
 func (h *Host) Flush() {
-	h.flushes++
+	h.addFlush(flushCall{caller: program.CallSite(), section: h.section})
+}
+
+// flushCall is a call of [Host.Flush]. It adds no work unless the host has a handler or a frame by then.
+type flushCall struct {
+	caller  program.Caller
+	section section
+}
+
+func (h *Host) addFlush(f flushCall) {
+	h.flushes = append(h.flushes, f)
 	var at *options
 	if h.frame != nil {
-		at = &options{flush: h.frame.Flush(program.CallSite())}
+		at = &options{flush: h.frame.Flush(f.caller)}
 	}
 	for _, hd := range h.Handlers {
-		h.Work = append(h.Work, Work{Task: handlerTask{Handler: hd, Flush: h.flushes}, section: h.section, options: at})
+		h.Work = append(h.Work, Work{Task: handlerTask{Handler: hd, Flush: len(h.flushes)}, section: f.section, options: at})
 	}
 	if at != nil {
-		h.Work = append(h.Work, Work{Task: at.flush.Rest(), section: h.section, options: at})
+		h.Work = append(h.Work, Work{Task: at.flush.Rest(), section: f.section, options: at})
 	}
 }
 

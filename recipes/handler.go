@@ -33,9 +33,7 @@ func (hd *Handler) marker() program.Marker { return program.Marker{Name: hd.Name
 // must have the same action. Handlers run at the end of the stage, in the order
 // of declaration.
 func (h *Host) Handler(name string, do tasks.Action) *Handler {
-	if in, ok := do.(program.Interpreted); ok && in.Frame != nil {
-		h.frame = in.Frame
-	}
+	h.adoptFrame(do)
 	for _, hd := range h.Handlers {
 		if hd.Name != name {
 			continue

@@ -34,6 +34,8 @@ type draft struct {
 	errs      []error
 	index     workIndex
 
+	outerFrame program.Frame // that the host had before the function of [Host.After]; may be nil
+
 	// For the work that is being added:
 	tags    []string
 	section section
@@ -41,8 +43,9 @@ type draft struct {
 	place   string // starts the position in the names of results
 	within  string // starts the names of conditions
 
-	conditions               map[string]int // their names, each with the last number that a namesake has got
-	steps, flushes, messages int
+	conditions      map[string]int // their names, each with the last number that a namesake has got
+	steps, messages int
+	flushes         []flushCall
 }
 
 // Work is a task with its limits and the handlers to notify if it changes the host. The

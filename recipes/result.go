@@ -214,7 +214,7 @@ func (h *Host) expand(b *branch, r Result, stageTags []string) (work []Work, e p
 		h.draft, h.Work, h.Handlers, h.Rolling, h.frame = state, outer, handlers, rolling, frame
 		p.faults, p.asked.needs, p.Warnings = faults, needs, warnings
 	}()
-	h.draft = draft{expanding: true, tags: b.tags, place: b.place, within: b.within + "after " + b.of.title + ": "}
+	h.draft = draft{expanding: true, outerFrame: frame, tags: b.tags, place: b.place, within: b.within + "after " + b.of.title + ": "}
 	h.Work, h.Handlers = nil, slices.Clone(handlers)
 	p.faults, p.asked.needs, p.Warnings = nil, nil, nil
 

@@ -66,8 +66,8 @@ func sameWork(a, b *Host) bool {
 // comparableCalls returns a host's calls by their IDs, without what follows from their positions.
 func comparableCalls(h *Host) map[string][]any {
 	all := map[string][]any{}
-	calls := h.calls()
-	for i, id := range callIDs(calls) {
+	_, calls := h.calls()
+	for i, id := range h.callIDs(calls) {
 		c := calls[i]
 		notified := map[string]bool{}
 		for _, hd := range c.Notify {

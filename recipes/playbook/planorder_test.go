@@ -161,3 +161,37 @@ func TestHostsOfAPlanWaitForEachOtherInItsOrder(t *testing.T) {
 		})
 	}
 }
+
+// What a flush adds depends on the handlers and the tasks in YAML before it, and so on the order.
+func TestPlanKeepsItsOrderAroundAFlushBeforeTheFirstHandler(t *testing.T) {
+	t.Parallel()
+	for name, first := range map[string]func(l *lab, h *recipes.Host){
+		"a handler": func(l *lab, h *recipes.Host) {
+			logStep(l, h, "bob").Notify(h.Handler("reload", command.Action{Script: "echo reload >>" + sh.Word(filepath.Join(l.dir, h.Name, "log"))}))
+		},
+		"a handler in YAML": func(l *lab, h *recipes.Host) {
+			logStep(l, h, "bob").Notify(playbook.Handler(h, `{name: reload, shell: "echo reload >>{{ dir }}/log"}`))
+		},
+		"a task in YAML": func(l *lab, h *recipes.Host) {
+			logInYAML(l, h, "bob")
+			logInYAML(l, h, "reload")
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a", "b")
+			l.options.StrictPlan = true
+			l.applyInOtherOrders(func(h *recipes.Host, names []string) {
+				for _, name := range names {
+					if name == "bob" {
+						first(l, h)
+					} else {
+						logStep(l, h, name)
+					}
+					h.Flush()
+				}
+			})
+			l.expect(l.read("a/log"), "ann bob reload cyd")
+			l.expect(l.read("b/log"), "ann bob reload cyd")
+		})
+	}
+}

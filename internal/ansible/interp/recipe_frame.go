@@ -118,7 +118,7 @@ func (f *Frame) Reorder(work []program.Framed, handlers []program.Declared) {
 	clear(f.turns)
 	for _, w := range work {
 		if l, ok := w.Flush.(*flush); ok {
-			l.syncPoint = f.syncPointAt(l.syncPoint.place, "")
+			l.syncPoint = f.flushPoint(l.at)
 		} else {
 			f.addTask(w.Task.Source.(*Single))
 		}

@@ -164,7 +164,11 @@ func (f *Frame) Flush(at program.Caller) program.Flush {
 	if program.Built(f.play.run.options.Context) {
 		return &flush{frame: f, at: at, syncPoint: f.last}
 	}
-	return &flush{frame: f, at: at, syncPoint: f.syncPointAt(value.Place{File: at.String()}, "")}
+	return &flush{frame: f, at: at, syncPoint: f.flushPoint(at)}
+}
+
+func (f *Frame) flushPoint(at program.Caller) *syncPoint {
+	return f.syncPointAt(value.Place{File: at.String()}, "")
 }
 
 // Last implements [program.Frame].
@@ -195,11 +199,7 @@ func (l *flush) Handler(name string) program.Flow {
 }
 
 func (l *flush) Rest() program.Flow {
-	flow := l.frame.flow("other handlers", func() []int { return l.place(math.MaxInt) }, func(w *walker) error {
+	return l.frame.flow("other handlers", func() []int { return l.place(math.MaxInt) }, func(w *walker) error {
 		return w.flush(w.inRecipe.scope(w.Play), l.last)
 	})
-	if !l.last { // so that a plan does not put the flush of one line in the place of another's
-		flow.Call.Data = l.at.Short()
-	}
-	return flow
 }
