@@ -86,6 +86,7 @@ func (f Filter) build(ctx context.Context, known Facts, inv *inventory.Inventory
 		f.trim(p)
 	}
 	p.findConflicts()
+	p.warnOfTaskOrders()
 	p.warnOfUnaskedFacts()
 	return p, nil
 }

@@ -295,6 +295,7 @@ func runGoRole(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 	if t.err != nil {
 		return nil, invalidError{t.err}
 	}
+	c.warnOfTaskOrder(t)
 	role := c.scope.role()
 	doubt := c.outer.reachUnknown
 	if err := c.include(t.including(list), true); err != nil {

@@ -8,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/lockstep"
 )
 
 // batch is what the hosts share that run a play together. Without serial, a play has one batch.
@@ -30,6 +31,8 @@ type batch struct {
 	failures  map[string]error      // see [batch.firstFailure]
 	items     map[string]*itemLists // see [alignItems]
 	loaded    []*loadedHandlers
+
+	orders lockstep.Orders[roleLine] // see [call.warnOfTaskOrder]
 
 	moments moments
 	rivals  *rivals

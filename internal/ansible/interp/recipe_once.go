@@ -7,7 +7,9 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/lockstep"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // Hosts meet at the nth use of a line of Go code. If that is in a loop over a map, each has another item there.
@@ -67,6 +69,30 @@ func (t turn) hasOtherItem(leader turn) bool {
 		t.of.swapped[leader.of] = stepid.Swapped(leader.of.contents(), t.of.contents())
 	}
 	return slices.Contains(t.of.swapped[leader.of], t.index)
+}
+
+// roleLine is a line of a Go role at one position of its play.
+type roleLine struct {
+	position string
+	place    value.Place
+}
+
+// warnOfTaskOrder compares the tasks in YAML of a Go role with those of the other hosts.
+func (c *call) warnOfTaskOrder(t *translator) {
+	if c.free || c.ahead != nil || !c.hasOtherHosts() {
+		return
+	}
+	var list []lockstep.Task[roleLine]
+	for s := range program.Walk(t.work.Steps...) {
+		if s.Kind == program.Stream && !t.work.YAML(s).Output { // in a recipe, hosts do not wait for a Call either
+			list = append(list, lockstep.Task[roleLine]{Line: roleLine{t.at, t.work.Place(s)}, Data: callData(s)})
+		}
+	}
+	if conflict, found := c.batch.orders.Add(c.host, list); found {
+		place := conflict.Line.place
+		place.File = c.run.Loader.Shown(place.File)
+		c.notice(conflict.Warning(place.String()))
+	}
 }
 
 // withholdItem makes the result of a task, and the variables that it has set, fail when they are read.

@@ -107,6 +107,7 @@ const (
 	StageFailed            Name = "stage-failed"
 	SubmountFlags          Name = "submount-flags"
 	SysctlAtBoot           Name = "sysctl-at-boot"
+	TaskOrder              Name = "task-order"
 	UFWRuleKept            Name = "ufw-rule-kept"
 	UnboundParameters      Name = "unbound-parameters"
 	UncheckedDaemon        Name = "unchecked-daemon"
@@ -140,7 +141,7 @@ func Names() []Name {
 		Leftover, LeftoverHandler, LeftoverKept, LinkDown, LocalFile, LockHeld, MaintenanceMode, MissingHandler, MissingValue, MixedVersions, MoveRolledBack, NameResolution, NoCrashTest,
 		NoMatch, NoStandby, NotText, OtherSystem, OutsideLimit, OverwrittenField, OverwrittenFile, PackageLists, PackagesInstalling, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
 		RepositoryEnabled, RulesAtBoot, RuntimeChange, SecretInUnit, SecretPlaceholder, SecretShown, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,
-		SubmountFlags, SysctlAtBoot, UFWRuleKept, UnboundParameters, UncheckedDaemon, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnprotectedLogin, UnprotectedReboot, UnreachableAccount, UnreachedTask,
+		SubmountFlags, SysctlAtBoot, TaskOrder, UFWRuleKept, UnboundParameters, UncheckedDaemon, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnprotectedLogin, UnprotectedReboot, UnreachableAccount, UnreachedTask,
 		UnreviewedChange, UnselectedResult, UntestedAnsible, UnusedAcceptance, UnusedCASetting, UnusedVariable, UnwritableState, VarsPlugin, VaryingTask, WorkerLost,
 	}
 }
