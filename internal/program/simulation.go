@@ -13,6 +13,15 @@ type Simulation struct {
 
 	// Output returns what a [Call] prints. It is set while the simulation runs.
 	Output func(host, title string) string
+
+	// Unseen is set while the simulation runs. A test shares it among its runs.
+	Unseen *Unseen
+}
+
+// Unseen says what the tasks so far may have done in a real run, although no simulation shows it.
+type Unseen struct {
+	Files     bool // they may have created some on the control node
+	Variables bool // they may have defined some
 }
 
 // Rebuild builds a play of type P again, given the results of its earlier stages as facts, by host

@@ -40,8 +40,9 @@ import (
 // constant. The call cannot be part of a read-only stage, or of [recipes.Host.RollingUpdate].
 //
 // On a simulated host, a call changes something the first time and whenever its arguments differ,
-// unless its module only reads or runs a command. World.Outputs sets its result. The module does not
-// read its local files there, so a test cannot find a missing source or an error in a template file.
+// unless its module only reads or runs a command. World.Outputs sets its result. A missing source or
+// an error in a template file fails as in a run, unless the recipe handles the failure, an earlier task on
+// the control node may have made the file, or the template needs what only a real run has.
 func Call(h *recipes.Host, module, args string, values ...vars.Struct) recipes.Step {
 	_, file, line, _ := runtime.Caller(1)
 	noteCaller(h, program.CallSite())
@@ -105,9 +106,6 @@ func newCall(h *recipes.Host, s interp.Invocation, args string, values []vars.St
 	}
 	play.Assign(h.Name)
 	run := func(ctx context.Context, d program.Driver, around *program.Surroundings) (program.Result, bool, error) {
-		if output := program.BuildOf(ctx).Simulation.Output; output != nil {
-			return simulate(stand, d, around.Step, output(d.Host(), around.Step.Title))
-		}
 		return play.Call(ctx, d, &h.Host, around)
 	}
 	return program.Flow{Name: stand.Title, Sharing: play, Call: &program.Call{Run: run, StandIn: stand, Data: stand.Key}}, nil

@@ -46,7 +46,7 @@ import (
 // On a simulated host, a module behaves as for Call. So does a command, unless it has creates, removes
 // or a condition in changed_when: then it changes something only the first time. A task is skipped if it
 // needs a fact that the test has not given, or a part of a result that World.Outputs has not set. Invalid
-// arguments fail as in a run, unless the module needs ansible-core.
+// arguments fail as in a run. A module that needs ansible-core is not checked at all.
 func Task(h *recipes.Host, yaml string, values ...vars.Struct) recipes.Step {
 	_, file, line, _ := runtime.Caller(1)
 	noteCaller(h, program.CallSite())

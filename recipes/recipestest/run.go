@@ -103,7 +103,7 @@ func (w *World) run(h *hosts) string {
 	w.t.Helper()
 	w.refresh()
 	h.story.heldBack = map[string]bool{}
-	ctx := context.Background()
+	ctx := program.WithBuild(context.Background(), func(b *program.Build) { b.Simulation.Unseen = &w.unseen })
 	if w.rebuild != nil {
 		w.begun = false
 		ctx = program.WithBuild(ctx, func(b *program.Build) { b.Simulation.Rebuild = program.Rebuild[*recipes.Play](w.extend) })

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -45,8 +46,9 @@ type World struct {
 	outputs  map[[2]string]string // of tasks that always run
 	unplaced map[[2]string]string // what probes print whose tasks have not been added yet
 
-	order order
-	facts sampledFacts
+	order  order
+	facts  sampledFacts
+	unseen program.Unseen // of all runs, since a later one may skip the task that has made a file
 
 	memory
 	then  map[[2]string][]func()
@@ -170,6 +172,7 @@ func SimulateAfter(t testing.TB, earlier, play *recipes.Play) *World {
 	}
 	w.facts.printed = before.facts.leftBy(earlier)
 	w.facts.stale = before.facts.stale
+	w.unseen = before.unseen
 	w.refresh()
 	w.earlier = earlier
 	w.inherit()
@@ -182,6 +185,9 @@ func (w *World) inherit() {
 		skipped := map[*program.Step]bool{}
 		for s := range stepsOf(part) {
 			w.lived[host] = true
+			if s.On != nil && s.On.Connection.Kind == inventory.Local { // the new play may not repeat it
+				w.unseen.Files = true
+			}
 			if s.Kind != program.Try && s.Kind != program.Barrier {
 				w.order.assume(hostOf(host, s), s.Task)
 			}

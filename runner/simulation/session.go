@@ -16,6 +16,9 @@ import (
 type memorySession struct {
 	host  string
 	hosts Hosts
+
+	local  bool // the host is the control node
+	unseen *program.Unseen
 }
 
 func (s *memorySession) Connect(context.Context, int) error {
@@ -120,6 +123,9 @@ func handlers(markers []program.Marker) (all []*recipes.Handler) {
 }
 
 func (s *memorySession) probe(p session.Probe) session.Result {
+	if s.local && p.Owner != s.host { // the event of a delegated task does not say where it has run
+		s.unseen.Files = true
+	}
 	output, err := s.hosts.Probe(s.task(p))
 	r := session.Result{Kind: session.Probed, ID: p.ID, Stdout: output, Err: err}
 	if err != nil {

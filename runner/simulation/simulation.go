@@ -7,6 +7,7 @@
 package simulation
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -74,13 +75,26 @@ func Run(ctx context.Context, play *recipes.Play, hosts Hosts, check bool, repor
 }
 
 func run(ctx context.Context, play *recipes.Play, hosts Hosts, cfg converge.Config, reporter report.Reporter) error {
-	events := &event.Emitter{Reporter: reporter}
+	unseen := cmp.Or(program.BuildOf(ctx).Simulation.Unseen, &program.Unseen{})
+	local := map[string]bool{} // the hosts that are the control node
+	events := &event.Emitter{Reporter: report.Func(func(e report.Event) {
+		if e.Kind == report.Task && e.Result != report.Failed && local[e.Host] {
+			unseen.Files = true
+		}
+		if reporter != nil {
+			reporter.Report(e)
+		}
+	})}
 	events.Mask.AddStages(play.Stages)
 	events.Mask.FollowPlays([]*recipes.Play{play}, nil)
 	if err := events.Mask.Err(); err != nil {
 		return err
 	}
-	cfg.Open = func(h inventory.Host) converge.Session { return &memorySession{host: h.Name, hosts: hosts} }
+	cfg.Open = func(h inventory.Host) converge.Session {
+		isLocal := h.Connection.Kind == inventory.Local
+		local[h.Name] = local[h.Name] || isLocal // a host may have several shells
+		return &memorySession{host: h.Name, hosts: hosts, local: isLocal, unseen: unseen}
+	}
 	cfg.Events, cfg.Timing, cfg.FallbackPlan = events, session.Timing{MaxPause: 1}, hosts.Assume
 	cfg.Forks, cfg.Sequential = 1, true
 	output := func(host, title string) string {
@@ -89,7 +103,10 @@ func run(ctx context.Context, play *recipes.Play, hosts Hosts, cfg converge.Conf
 		}
 		return ""
 	}
-	ctx = program.WithBuild(ctx, func(b *program.Build) { b.Simulation.Output = output })
+	ctx = program.WithBuild(ctx, func(b *program.Build) {
+		b.Simulation.Output = output
+		b.Simulation.Unseen = unseen
+	})
 	fleet := converge.NewFleet(cfg)
 	scheduler := &schedule.Scheduler{Fleet: fleet}
 	if rebuild := program.RebuildOf[*recipes.Play](program.BuildOf(ctx)); rebuild == nil {

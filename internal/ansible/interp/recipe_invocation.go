@@ -87,6 +87,9 @@ func (p *Play) Call(ctx context.Context, d program.Driver, host *inventory.Host,
 		}
 		s.Vars.Locals = withLocals(s.Vars.Locals, jinja.DictOf(name, v))
 	}
+	if output := program.BuildOf(ctx).Simulation.Output; output != nil {
+		return s.simulateCall(ctx, d, around, output(d.Host(), around.Step.Title))
+	}
 	var result any
 	err = s.frame.walk(ctx, d, around, s.place(), func(w *walker) error {
 		w.changeVars(func(s vars.State) vars.State { return s.WithSet(invocationResult, nil).WithFacts(p.single.Facts) })

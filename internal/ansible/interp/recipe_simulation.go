@@ -2,7 +2,9 @@ package interp
 
 import (
 	"cmp"
+	"context"
 	"crypto/sha256"
+	"encoding/json"
 	"errors"
 	"fmt"
 
@@ -25,7 +27,7 @@ import (
 //	- {debug: {var: version.stderr}, when: version.rc == 0}
 //
 // Unless the test sets the command's output, that is unknown, as in a check, and a task that needs it is
-// skipped.
+// skipped. The control node is real, so a module does read its files; see [call.localFault].
 
 const simulatedHost = "a real host"
 
@@ -73,11 +75,17 @@ func (c *call) simulate(action string) (module.Result, error) {
 		return nil, invalidError{k.Err}
 	}
 	if m := c.run.modules[name]; !c.bridges(action) {
-		err := mistakeIn(m, c.tolerateEmpty(m, given))
+		args := c.tolerateEmpty(m, given)
+		err := mistakeIn(m, args)
+		if err != nil {
+			return nil, err
+		}
+		err = c.localFault(m, args)
 		if err != nil {
 			return nil, err
 		}
 	}
+	c.noteUnseen(action)
 	stand := c.run.StandInFor(name)
 	output := c.inRecipe.output(c.host, c.title())
 	stand.Title = c.title()
@@ -115,11 +123,76 @@ func (c *call) simulate(action string) (module.Result, error) {
 	}
 	result, err := c.resultFrom(output)
 	if _, has := result["ansible_facts"]; !has {
-		if makeUnknown := c.unknownDefinitions(jinja.Unknown{Cause: simulatedHost}); makeUnknown != nil && name != "setup" && name != "gather_facts" {
-			c.define(makeUnknown)
-		}
+		c.defineUnknownFacts(name)
 	}
 	return result, err
+}
+
+// defineUnknownFacts accounts for what a module would define. The facts of setup are unknown from the start.
+func (c *call) defineUnknownFacts(name string) {
+	makeUnknown := c.unknownDefinitions(jinja.Unknown{Cause: simulatedHost})
+	if makeUnknown != nil && name != "setup" && name != "gather_facts" {
+		c.define(makeUnknown)
+	}
+}
+
+// simulateCall is [Play.Call] for a simulated host, given what the test has set as the result.
+func (s *Single) simulateCall(ctx context.Context, d program.Driver, around *program.Surroundings, output string) (r program.Result, known bool, err error) {
+	of := around.Step
+	v := program.Verdict{ID: of.ID, Title: of.Title}
+	// The frame's own walk would evaluate the login, which may need a password.
+	err = s.frame.play.walk(ctx, d, func(w *walker) error {
+		w.inRecipe = &recipePosition{frame: s.frame, around: around, output: program.BuildOf(ctx).Simulation.Output}
+		v.Err = s.faultOfCall(w, of)
+		return nil
+	})
+	if err != nil {
+		return r, false, err
+	}
+	if v.Err != nil {
+		return program.Result{Stdout: "{}"}, true, d.Report(v)
+	}
+
+	o, err := d.Do(&program.Step{ID: of.ID, Title: of.Title, Task: of.Flow.Call.StandIn, On: of.On, Exclusive: of.Exclusive, Attempts: of.Attempts}, nil)
+	v.Changed = o.Changed
+	switch e := err.(type) {
+	case nil:
+	case *program.Failure:
+		v.Err = e.Err
+	case *program.Waiting:
+		v.Waits = e
+	default:
+		return r, false, err
+	}
+	var result struct{ RC int }
+	_ = json.Unmarshal([]byte(output), &result) // the recipe notices what is not JSON
+	return program.Result{Status: cmp.Or(result.RC, o.Status), Stdout: cmp.Or(output, "{}")}, !o.Planned, d.Report(v)
+}
+
+// faultOfCall returns why an [Invocation] would fail before it reaches its host, or nil.
+func (s *Single) faultOfCall(w *walker, step *program.Step) error {
+	w.changeVars(func(st vars.State) vars.State { return st.WithFacts(w.single.Facts).WithSomeFacts(simulatedHost) })
+	t, outer, err := s.withOptions(w, step)
+	if err != nil {
+		return err
+	}
+	c := &call{walker: w, task: t, outer: outer, scope: outer.enter(&t.Keywords)}
+	c.newView()
+	m := c.run.modules[t.Module]
+	k := keyword.Evaluator{View: c.view}
+	switch {
+	case t.Module == "fail" && !c.mayGoOn(errors.New("it always fails")):
+		_, err = c.dispatch()
+	case c.bridges(t.Action):
+		c.unseen().Variables = true // any module may return facts
+	default:
+		err = c.localFault(m, c.arguments(&k, m, nil))
+	}
+	if err != nil {
+		return withPlace(err, t.Place)
+	}
+	c.defineUnknownFacts(t.Module)
+	return nil
 }
 
 func constantOnly(conditions []value.Node) []value.Node {
@@ -161,9 +234,11 @@ type simulating struct{ mode }
 func (s simulating) configureTemplates(w *walker, sc *scope, l *vars.Scope) {
 	s.mode.configureTemplates(w, sc, l)
 	l.Ahead = true // no lookup has effects
+	l.Acts = func() { w.unseen().Files = true }
 }
 
 func (simulating) postpone(c *call, v program.Verdict, why error) *outcome {
+	c.noteUnseenOfSkipped()
 	o := c.unknownOutcome(jinja.DictOf("changed", c.changes))
 	o.waits = nil
 	o.changed = c.changes

@@ -23,6 +23,9 @@ func (v *View) scalar(n value.Node, of naming) (any, error) {
 
 func (v *View) anyScalar(n value.Node, of naming) (any, error) {
 	if text, encrypted := n.Ciphertext(); encrypted {
+		if v.root.scope.NoVault {
+			return nil, jinja.Unknown{Cause: vaultPassword}
+		}
 		plain, err := v.run.resolver.Vaulted(text)
 		if err != nil {
 			return nil, of.explain(n.Place, fmt.Errorf("undecryptable variable: %w", err))

@@ -59,7 +59,7 @@ func (v *View) admitVariable(name string) error {
 
 // Read returns a file of the control node, and whether it was encrypted with ansible-vault.
 func (v *View) Read(path string) (content []byte, decrypted bool, err error) {
-	return v.run.read(v.ControlNode(), path, maxFile)
+	return v.readFile(v.ControlNode(), path, maxFile)
 }
 
 // Inspect is like [View.Read], for a file whose content does not reach a task.
@@ -71,7 +71,21 @@ func (v *View) readTemplate(path string) (content []byte, decrypted bool, err er
 	if err := v.ControlNode().AdmitText(path, true); err != nil {
 		return nil, false, err
 	}
-	return v.run.read(v.ControlNode(), path, MaxTemplate)
+	return v.readFile(v.ControlNode(), path, MaxTemplate)
+}
+
+// vaultPassword is why an encrypted value is unknown; see [Scope.NoVault].
+const vaultPassword = "the vault password"
+
+func (v *View) readFile(from controlnode.Reader, path string, limit int) (content []byte, decrypted bool, err error) {
+	if !v.root.scope.NoVault || v.run.resolver.Confined {
+		return v.run.read(from, path, limit)
+	}
+	content, err = from.ReadFile(v.run.options.Context, path, limit)
+	if bytes.HasPrefix(content, []byte(value.VaultHeader)) {
+		return nil, false, jinja.Unknown{Cause: vaultPassword}
+	}
+	return content, false, err
 }
 
 func (r *Run) read(from controlnode.Reader, path string, limit int) (content []byte, decrypted bool, err error) {

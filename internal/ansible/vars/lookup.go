@@ -160,7 +160,7 @@ func (s *surroundings) ControlNode() controlnode.Reader {
 }
 
 func (s *surroundings) Read(path string) ([]byte, bool, error) {
-	return s.run.read(s.ControlNode(), path, maxFile)
+	return s.readFile(s.ControlNode(), path, maxFile)
 }
 
 func (s *surroundings) Context() context.Context { return s.run.options.Context }

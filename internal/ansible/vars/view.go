@@ -34,6 +34,9 @@ type Scope struct {
 	// there are no warnings.
 	Ahead bool
 
+	// NoVault makes encrypted values and files unknown, since getting their password may run a program.
+	NoVault bool
+
 	Frozen *Frozen // may be nil
 
 	// Volatile is called when a value is unknown or may differ the next time, as that of a
