@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -85,6 +86,9 @@ func (m Mount) planOptions(s state, old string) (c tasks.Change, err error) {
 	was, want := wanted.differ(live.options, m.bind() || fuse || live.kind == "zfs")
 	w, n := wanted.differOwn(live)
 	was, want = append(was, w...), append(want, n...)
+	if len(was) == 0 {
+		was, want = m.differBelow(s)
+	}
 	if len(was) == 0 && old != "" {
 		was, want = []string{old}, []string{m.options()}
 	}
@@ -280,6 +284,9 @@ type state struct {
 	fstab  string
 
 	lacking bool // a required mount helper is missing
+
+	noRecursion bool              // mount(8) ignores FLAG=recursive
+	lacks       map[string]string // by flag, a submount that does not have it
 }
 
 // shown describes the current mount for display.
@@ -293,6 +300,7 @@ func (s state) shown() string {
 
 // parse parses the probe output.
 func (m Mount) parse(got string) (s state, err error) {
+	s.lacks = map[string]string{}
 	for {
 		line, rest, ok := strings.Cut(got, "\n")
 		word, detail, _ := strings.Cut(line, " ")
@@ -307,6 +315,11 @@ func (m Mount) parse(got string) (s state, err error) {
 			s.bound = true
 		case "hides":
 			s.hides = true
+		case "no-recursion":
+			s.noRecursion = true
+		case "lacks":
+			flag, below, _ := strings.Cut(detail, " ")
+			s.lacks[flag] = path.Join(m.Path, below)
 		case "place":
 			s.place = detail
 		case "mount":

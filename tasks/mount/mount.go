@@ -44,9 +44,14 @@ const (
 // For bind mounts, FUSE and ZFS, which inherit flags, only those in Options are
 // compared. Inherently read-only file systems, such as ISO images, do not need
 // ro. The kernel reports other options inconsistently, so only the tmpfs size,
-// btrfs subvolume and overlay directories are compared. With rbind, flags such
-// as ro do not apply to the mounts below Path, and a change to bind leaves those
-// until the next boot.
+// btrfs subvolume and overlay directories are compared.
+//
+// With rbind, the flags ro, nosuid, nodev, noexec and nosymfollow do not apply to
+// the mounts below Path, and the task warns if one of those lacks them. To include
+// them, write ro=recursive, which needs util-linux 2.39 and Linux 5.12. An older
+// mount(8) ignores that option, so there it is an error unless Options also has
+// ro. If you remove it, or change rbind to bind, the mounts below Path stay as
+// they are until the next boot.
 //
 // If /etc/fstab has different options, they are assumed to be in effect, and
 // the file system is remounted. It is unmounted first if a remount would ignore
@@ -148,6 +153,10 @@ func (m Mount) Plan(got string) (c tasks.Change, err error) {
 	if err != nil {
 		return c, err
 	}
+	err = m.checkRecursion(s)
+	if err != nil {
+		return c, err
+	}
 	line, err := m.planLine(s.fstab)
 	if err != nil {
 		return c, err
@@ -166,6 +175,7 @@ func (m Mount) Plan(got string) (c tasks.Change, err error) {
 		return tasks.Change{}, err
 	}
 	c.Steps = append(c.Steps, line.Steps...)
+	c.Warning = m.warnOfSubmounts(s)
 	return c, nil
 }
 

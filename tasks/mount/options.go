@@ -40,6 +40,10 @@ func choose(options []string) choice {
 		for _, f := range implied[o] {
 			c.set[f] = true
 		}
+		flag, isRecursive := strings.CutSuffix(o, recursive)
+		if isRecursive && restricts(flag) {
+			c.set[flag] = true
+		}
 		i := slices.IndexFunc(flags, func(f [2]string) bool { return f[0] == o || f[1] == o })
 		switch {
 		case i >= 0:

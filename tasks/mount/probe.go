@@ -30,18 +30,20 @@ func (m Mount) device() (path string, tagged bool) {
 //	source REAL                      the wanted source, with links resolved
 //	helper                           if a program mounts what is wanted, or
 //	lacking                          if one would have to, and is not there
+//	no-recursion                     if mount(8) would ignore a wanted FLAG=recursive
 //	mount TYPE SOURCE OPTIONS OPTIONS ROOT  for all that is mounted at the path
 //	real SOURCE                      the device or image that the topmost is on
 //	bound                            if that is the wanted directory
 //	hides                            with rbind, if the path lacks a mount below the source
 //	place KIND                       what is there if nothing is mounted
+//	lacks FLAG PATH                  with rbind, a submount without a wanted restriction
 //
 // followed by the output of [file.Text.Probe] for /etc/fstab. Except for bind
 // mounts, it does not access a mounted path, whose server may be down. Any
 // device of a btrfs file system matches the others.
 func (m Mount) Probe() sh.Script {
 	probe := "p=" + sh.Word(m.Path) + " e=" + sh.Word(escape(m.Path)) + " s=\n" +
-		m.probeSource() + "\n" + m.probeHelper() +
+		m.probeSource() + "\n" + m.probeHelper() + m.probeRecursion() +
 		`m=$(e="$e" awk '$5 == ENVIRON["e"] { for (i = 7; i < NF && $i != "-"; i++); print "mount", $(i + 1), $(i + 2), $6, $(i + 3), $4; n = $3 }
 END { if (n) print n }' ` +
 		sh.Word(m.root+"/proc/self/mountinfo") + `) || exit
@@ -89,7 +91,7 @@ else
 	r=$(cd -P "$d" 2>/dev/null && pwd -P) || r=$d
 	if [ "$r" = "$d" ]; then echo place absent; else printf 'place via %s%s\n' "${r%/}" "${p#"$d"}"; fi
 fi
-` + m.text().Probe()
+` + m.probeSubmounts() + m.text().Probe()
 }
 
 func (m Mount) probeSource() sh.Script {
