@@ -35,6 +35,7 @@ func (p *Play) findConflicts() {
 	for _, host := range hosts {
 		undone[host] = p.warnOfConflicts(work[host], &predictor)
 		p.warnOfIdleNotifiers(work[host], undone[host])
+		p.warnOfSecretsInUnits(work[host])
 	}
 	program.OutlineOf(p.Context()).SecondRun = undone
 }

@@ -4,12 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"net/url"
 	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -74,9 +74,6 @@ func isText(value string) bool {
 	})
 }
 
-// shortestSecret is the length below which a secret is too likely to be an ordinary word as well.
-const shortestSecret = 6
-
 // checkNoSecrets keeps the play's secrets out of the unit, which every user can read, and out of the
 // release's name.
 func (s Service) checkNoSecrets(play *recipes.Play) error {
@@ -88,18 +85,17 @@ func (s Service) checkNoSecrets(play *recipes.Play) error {
 		texts[name+" in Files"] = body
 	}
 	secrets := map[string]bool{} // each host conceals the same ones again
-	for _, secret := range slices.Concat(play.KnownSecrets(), play.Concealed()) {
-		if secret.Len() >= shortestSecret {
-			secrets[secret.Reveal()] = true
+	for _, known := range slices.Concat(play.KnownSecrets(), play.Concealed()) {
+		if known.Len() >= secret.ShortestDistinct {
+			secrets[known.Reveal()] = true
 		}
 	}
 	for _, place := range slices.Sorted(maps.Keys(texts)) {
 		if len(secrets) > 0 && strings.Contains(texts[place], sh.Masked) {
 			return fmt.Errorf("%s has %s, which is what a secret prints; pass the secret in SecretEnvironment", place, sh.Masked)
 		}
-		for secret := range secrets {
-			forms := []string{secret, url.QueryEscape(secret), url.User(secret).String()}
-			if slices.ContainsFunc(forms, func(form string) bool { return strings.Contains(texts[place], form) }) {
+		for value := range secrets {
+			if secret.WrittenIn(texts[place], value) {
 				return fmt.Errorf("%s contains a secret; pass it in SecretEnvironment", place)
 			}
 		}

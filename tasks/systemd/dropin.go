@@ -25,7 +25,7 @@ import (
 type DropIn struct {
 	Unit string // full name, such as haproxy.service; not an alias, which exists only while the unit is enabled
 	Name string // without ".conf"; files are read in the order of their names
-	Body string
+	Body string `unit:"text"` // every user of the host can read it, so hrun warns if it contains a secret
 
 	// Only removes the unit's other drop-ins from /etc/systemd/system. Packaged
 	// drop-ins, and those for all units of a type, are left alone.

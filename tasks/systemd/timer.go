@@ -36,8 +36,8 @@ type Timer struct {
 	// Command is an absolute path with arguments, as in ExecStart= in
 	// systemd.service(5). No shell is involved, and "%" and "$" must be
 	// doubled. Empty means that NAME.service already exists. Every user of the
-	// host can read it, so it must not contain a secret.
-	Command string
+	// host can read it, so hrun warns if it contains a secret.
+	Command string `unit:"text"`
 	User    string // user to run as; empty means root
 
 	OnCalendar  []string      // e.g. "daily" or "Mon..Fri 02:30", systemd.time(7)

@@ -23,7 +23,7 @@ import (
 // [Restart]. The file replaces a mask, which is a link at the same path.
 type UnitFile struct {
 	Name string // in full, such as backup.service, or backup@.service for a template
-	Body string
+	Body string `unit:"text"` // every user of the host can read it, so hrun warns if it contains a secret
 
 	// Unverified skips systemd-analyze, for example for settings that need a
 	// newer systemd.
