@@ -11,7 +11,9 @@ import (
 //
 // It also fails if a unit that is PartOf= this one was running, and has failed or cannot
 // start, as postgresql@15-main may with postgresql. It then stays pending until that
-// part runs again, or you accept its state as the error describes.
+// part runs again, or you accept its state as the error describes. A part that
+// starts and exits with 0, even at once, has not failed: it may be a job. If it must
+// keep running, name it in a [Unit] with Stable.
 //
 // OpenSSH's unit is ssh on Debian and sshd elsewhere; either name stands for the
 // one that the host has.

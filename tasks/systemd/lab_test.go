@@ -71,6 +71,7 @@ printf '[Service]\nExecStart=/bin/sleep infinity\n[Install]\nWantedBy=multi-user
 mkdir db.service.wants && ln -s ../db@.service db.service.wants/db@main.service &&
 echo good | tee /etc/db-main >/etc/db-extra && systemctl daemon-reload && systemctl start db db@extra && ! systemctl start db@old`)
 	t.Run("parts", b.testParts)
+	t.Run("part that ends", b.testPartThatEnds)
 	t.Run("timers", b.testTimers)
 }
 
@@ -111,6 +112,18 @@ systemctl daemon-reload`)
 	b.fails(t, set("lost", ""), "db@main")
 	b.passes(t, set("off", ""))
 	b.wantState(t, "db@main", "inactive")
+}
+
+// As for systemd, a part that exits with 0 has not failed. Only Stable says that it must keep running.
+func (b box) testPartThatEnds(t *testing.T) {
+	b.Sh("box", `cd /lib/systemd/system &&
+printf '[Unit]\nWants=worker.service\n[Service]\nType=oneshot\nRemainAfterExit=on\nExecStart=/bin/true\n' >queue.service &&
+printf '[Unit]\nPartOf=queue.service\n[Service]\nExecStart=/bin/sh /etc/worker\n' >worker.service &&
+echo 'exec sleep infinity' >/etc/worker && systemctl daemon-reload && systemctl start queue`)
+	b.passes(t, site{[]tasks.Task{file.Content{Path: "/etc/worker", Body: "exit 0\n"}}, systemd.Restart("queue")})
+	b.passes(t, do(systemd.Unit{Name: "queue", State: systemd.Started}))
+	b.wantState(t, "worker", "inactive")
+	b.fails(t, do(systemd.Unit{Name: "worker", State: systemd.Started, Stable: true}), "unit worker: script exited with status 1")
 }
 
 func (b box) testTimers(t *testing.T) {
