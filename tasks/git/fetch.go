@@ -94,13 +94,13 @@ func (c Checkout) fetch(ref, commit string) sh.Script {
 		get += advance
 		checkout = "advance "
 		submodules = ` &&
-` + discardInSubmodules + `g submodule -q sync && g submodule -q foreach --recursive ` + sh.Word(move) + ` &&
+` + discardInSubmodules + `g submodule -q sync && g submodule -q foreach --recursive ` + sh.Word(string(move())) + ` &&
 strictly g submodule -q update --init --recursive`
 	}
 	return `umask 022
 ` + strictly + get + fetched + ` || exit
 ` + have + ` || { echo ` + sh.Word("commit "+commit+" is not in the repository, or no longer at "+c.Version) + ` >&2; exit 1; }
-` + c.takeBack() + discard + marked(commit, checkout+sh.Word(commit)) + submodules
+` + c.recovery() + discard + marked(sh.Word(commit), checkout+sh.Word(commit)) + submodules
 }
 
 // retire defines "retire COMMIT", which removes the tracked files of the
@@ -135,17 +135,14 @@ const advance = retire + `advance() {
 }
 `
 
-// move runs in each submodule to check out its commit before git recurses. If git has left a file as it
-// was, HEAD goes back, so that the next run does not take the update for complete.
-const move = strictly + advance + `was=$(git rev-parse HEAD)
-[ "$was" = "$sha1" ] || {
+// move runs in each submodule to check out its commit before git recurses.
+func move() sh.Script {
+	return forSubmodule + strictly + advance + forUpdate + `[ "$base" = "$sha1" ] || {
 	{ git cat-file -e "$sha1^{commit}" 2>/dev/null || git fetch -q; } &&
-	{ git cat-file -e "$sha1^{commit}" 2>/dev/null || git fetch -q origin "$sha1"; } &&
-	strictly advance "$sha1" || {
-		[ "$(git rev-parse HEAD)" = "$was" ] || git update-ref --no-deref HEAD "$was"
-		exit 1
-	}
+	{ git cat-file -e "$sha1^{commit}" 2>/dev/null || git fetch -q origin "$sha1"; } || exit
+` + marked(`"$sha1"`, `advance "$sha1"`) + `
 } && git submodule -q sync`
+}
 
 // local maps a remote ref to its local name.
 func local(ref string) string {

@@ -12,16 +12,25 @@ import (
 // It goes file by file, and replaces or removes only one that holds nothing but content of either commit. Commands
 // such as git read-tree -u would also overwrite ignored files and edits in submodules.
 
-// marker is relative to the repository. It has the commit of HEAD, and the one that some files may be from. Its
-// name has the version of the format.
-const marker = ".git/hrun-checkout-1"
+// marker has the commit of HEAD, and the one that some files may be from. Its name has the version of the
+// format. Each submodule has its own.
+const marker = `"$gitdir/hrun-checkout-1"`
 
-// marked runs a checkout of the commit, after [Checkout.takeBack]. The marker stays only if git has changed some
+// The scripts of this file need one of these first. $within is the prefix of the paths that they report.
+const (
+	forRepository = `gitdir=$PWD/.git within=
+`
+	forSubmodule = `g() { git $safe "$@"; }
+gitdir=$(git rev-parse --absolute-git-dir) && within=$displaypath/ || exit
+`
+)
+
+// marked runs a checkout of the commit, after [halfDone] and [takeBack]. The marker stays only if git has changed some
 // files but not all. It is not written if a file has a path that the commit adds, since that would pass for git's.
 //
 // git moves HEAD even if it could not write a file. The commits then change places in the marker.
-func marked(commit string, checkout sh.Script) sh.Script {
-	return `{ to=` + sh.Word(commit) + `
+func marked(commit, checkout sh.Script) sh.Script {
+	return `{ to=` + commit + `
 mark() { echo "$1 $2" >` + marker + ` && { ` + atomicwrite.Sync + ` ` + marker + ` 2>/dev/null || :; }; }
 rm -f ` + marker + ` && changes=$(changes --diff-filter=A) &&
 taken=$(entries 2 | on_index 'g diff-files --name-only --diff-filter=MT') || exit
@@ -62,7 +71,7 @@ entries() {
 		split(substr($1, 2), change, " ") && change[side] ~ /^1[02]/ { print change[side], change[side + 2] "\t" $2 }'
 }
 on_index() (
-	temporary=$(mktemp -d "$scratch/hrun-XXXXXX" 2>/dev/null || mktemp -d "$PWD/.git/hrun-XXXXXX") || exit
+	temporary=$(mktemp -d "$scratch/hrun-XXXXXX" 2>/dev/null || mktemp -d "$gitdir/hrun-XXXXXX") || exit
 	trap 'rm -rf "$temporary"' EXIT
 	export GIT_INDEX_FILE="$temporary/index"
 	safe="$safe -c core.splitIndex=false -c core.ignoreStat=false -c core.sparseCheckout=false"
@@ -110,8 +119,9 @@ if [ -f ` + marker + ` ]; then
 				!rest { rest = $0 == "next"; seen[$2] = 1; next }
 				NF && !seen[$NF]++ && n++ < 10'
 		}
-		except "" "$(except "$reached" "$l" && echo && printf '%s\n' "$staged")" | tr '\t' ' ' | sed 's/^/dirty /'
-		except "$reached" "$killed" | sed 's/^/obstacle /'
+		report() { within=$within awk -F '\t' -v word=$1 '{ $NF = ENVIRON["within"] $NF; print word, $0 }'; }
+		except "" "$(except "$reached" "$l" && echo && printf '%s\n' "$staged")" | report dirty
+		except "$reached" "$killed" | report obstacle
 		l=
 	fi
 fi
@@ -119,10 +129,7 @@ fi
 
 // takeBack returns the files of an interrupted checkout to HEAD. It can itself be interrupted. Attributes
 // come first, since they decide how the others are written. git rm ignores failures once it has removed one file.
-func (c Checkout) takeBack() sh.Script {
-	return `scratch=$PWD/.git
-` + halfDone + `if interrupted; then
-	g reset -q && reached=$(half_done) || exit
+const takeBack = `	g reset -q && reached=$(half_done) || exit
 	printf '%s\n' "$reached" | sed -n "s/^remove/100644 $base/p" | on_index 'g rm -qrf --ignore-unmatch .' &&
 	left=$(half_done) && killed=$(list ls-files --killed) || exit
 	left=$(printf '%s\n' "$left" | sed -n 's/^remove	//p')
@@ -130,6 +137,29 @@ func (c Checkout) takeBack() sh.Script {
 	[ -z "$killed" ] || { printf 'untracked files are in the way of tracked ones:\n%s\n' "$killed" >&2; exit 1; }
 	restore() { printf '%s\n' "$reached" | sed -n "/$1/s/^restore	//p" | g checkout-index -f -u --stdin; }
 	restore '[.]gitattributes' && restore . || exit
+`
+
+// forUpdate defines what [takeBack] and [marked] need.
+const forUpdate = `scratch=$gitdir
+` + halfDone
+
+// takeBackSubmodule runs in each submodule, and prints a line if that had a marker.
+const takeBackSubmodule = forSubmodule + `[ -f ` + marker + ` ] || exit 0
+` + forUpdate + `if interrupted; then
+` + takeBack + `fi
+rm ` + marker + ` && echo interrupted`
+
+// recovery takes back an interrupted checkout, in the repository or in a submodule. It precedes every
+// checkout, so only one of them can have a marker.
+func (c Checkout) recovery() sh.Script {
+	script := forRepository + forUpdate + `if interrupted; then
+` + takeBack + c.guardSubmodules() + `fi
+`
+	if !c.Submodules {
+		return script
+	}
+	return script + `taken_back=$(g submodule -q foreach --recursive ` + sh.Word(takeBackSubmodule) + `) || exit
+if [ -n "$taken_back" ]; then
 ` + c.guardSubmodules() + `fi
 `
 }

@@ -69,11 +69,13 @@ case $r in *"$h"*) ;; *) ` + localCommits("") + ` ;; esac`
 	}
 	submodules := sh.Script("")
 	if c.Submodules {
+		// git may fail to list the submodules of a repository that is half updated.
 		submodules = `
-l=$(g submodule status --recursive) || [ -n "$reached" ] || exit
+excused() { [ -n "$reached" ] || printf '%s\n' "$found" | grep -qx interrupted; }
+found=$(g submodule -q foreach --recursive ` + sh.Word(string(c.inSubmodule())) + `) || excused || exit
+l=$(g submodule status --recursive) || excused || exit
 printf '%s\n' "$l" | sed -n 's/^[-+U]//p' | head -n 10 | sed 's/^/submodule /'
-l=$(g submodule -q foreach --recursive ` + sh.Word(string(c.inSubmodule())) + `) || [ -n "$reached" ] || exit
-[ -z "$l" ] || printf '%s\n' "$l" | awk 'told[$1]++ < 10'`
+[ -z "$found" ] || printf '%s\n' "$found" | awk 'told[$1]++ < 10'`
 	}
 	return sh.Lines(
 		sh.Subshell(safelink.Through(c.Path, file.Look(c.Path))),
@@ -87,7 +89,7 @@ if [ -L `+sh.Word(c.Path)+` ]; then `+safelink.Followed(sh.Word(c.Path))+` || ex
 fi
 h=$(g rev-parse --git-dir) || exit
 echo repository
-if [ "$(g config --get remote.origin.url)" = `+sh.Word(c.URL)+` ]; then echo 'origin same'; else echo 'origin other'; fi
+`+forRepository+`if [ "$(g config --get remote.origin.url)" = `+sh.Word(c.URL)+` ]; then echo 'origin same'; else echo 'origin other'; fi
 if h=$(g rev-parse --verify -q HEAD); then echo "head $h"; elif [ ! -f `+marker+` ]; then exit 0; fi
 l=$(g status --porcelain --untracked-files=no --ignore-submodules=all) || exit
 `+findHalfDone+`[ -z "$l" ] || printf '%s\n' "$l" | head -n 10 | sed 's/^/dirty /'`+obstacles+tag+submodules),
@@ -110,8 +112,8 @@ func localCommits(where sh.Script) sh.Script {
 	fi`
 }
 
-// inSubmodule returns what is run in each submodule to print its changed files,
-// the untracked ones that are in the way of restoring those, and local commits.
+// inSubmodule returns what is run in each submodule to print whether its update was interrupted, its
+// changed files, the untracked ones that are in the way of restoring those, and local commits.
 func (c Checkout) inSubmodule() sh.Script {
 	var killed sh.Script
 	local := `
@@ -123,8 +125,8 @@ fi`
 	l=$(git ls-files --killed) || exit
 	[ -z "$l" ] || printf '%s\n' "$l" | while IFS= read -r f; do printf 'obstacle %s\n' "$displaypath/$f"; done`
 	}
-	return `l=$(git status --porcelain --untracked-files=no --ignore-submodules=all) || exit
-if [ -n "$l" ]; then
+	return forSubmodule + `l=$(git status --porcelain --untracked-files=no --ignore-submodules=all) || exit
+` + findHalfDone + `if [ -n "$l" ]; then
 	printf '%s\n' "$l" | while IFS= read -r f; do
 		name=${f#???}
 		printf 'dirty %s%s\n' "${f%"$name"}" "$displaypath/$name"

@@ -1,7 +1,6 @@
 package git_test
 
 import (
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -246,6 +245,8 @@ func TestFileThatGitCannotWriteInASubmodule(t *testing.T) {
 		if h.Run("trap '' XFSZ; ulimit -f 1024\n"+change.Script()).Status == 0 {
 			t.Error("the update succeeds with a part of the file")
 		}
+		applied(t, h, c, 1)
+		wantCommit(t, c, c.Version, "")
 	})
 }
 
@@ -294,12 +295,8 @@ func TestFileThatGitCannotRemoveInASubmodule(t *testing.T) {
 		c.Version = release(t, h, "git submodule -q update --remote")
 		in(t, h, c.Path, "chmod a-w lib/d")
 		failsWithoutPrivileges(t, h, c)
-		_, err := h.Plan(c)
-		if !errors.As(err, new(*git.DirtyError)) {
-			t.Errorf("the next plan has the error %v", err)
-		}
-		c.Force = true
-		applied(t, h, c, 2)
+		failsWithoutPrivileges(t, h, c)
+		applied(t, h, c, 1)
 		wantCommit(t, c, c.Version, "")
 	})
 }

@@ -116,23 +116,24 @@ done </proc/self/mountinfo; exit 1); then echo empty; else echo '\''empty, of an
 fi
 h=$(g rev-parse --git-dir) || exit
 echo repository
+gitdir=$PWD/.git within=
 if [ "$(g config --get remote.origin.url)" = git@example.org:app.git ]; then echo '\''origin same'\''; else echo '\''origin other'\''; fi
-if h=$(g rev-parse --verify -q HEAD); then echo "head $h"; elif [ ! -f .git/hrun-checkout-1 ]; then exit 0; fi
+if h=$(g rev-parse --verify -q HEAD); then echo "head $h"; elif [ ! -f "$gitdir/hrun-checkout-1" ]; then exit 0; fi
 l=$(g status --porcelain --untracked-files=no --ignore-submodules=all) || exit
 reached=
-if [ -f .git/hrun-checkout-1 ]; then
+if [ -f "$gitdir/hrun-checkout-1" ]; then
 	echo interrupted
 	scratch=${TMPDIR:-/tmp}
 	base=$(g rev-parse --verify -q HEAD || g hash-object -t tree /dev/null) || exit
 list() { g -c core.quotePath=false "$@"; }
-interrupted() { [ -f .git/hrun-checkout-1 ] && read -r from to <.git/hrun-checkout-1 && [ "$from" = "$base" ] && g cat-file -e "$to^{tree}" 2>/dev/null; }
+interrupted() { [ -f "$gitdir/hrun-checkout-1" ] && read -r from to <"$gitdir/hrun-checkout-1" && [ "$from" = "$base" ] && g cat-file -e "$to^{tree}" 2>/dev/null; }
 changes() { list diff-tree -r --ignore-submodules=all "$@" "$base" "$to"; }
 entries() {
 	printf '\''%s\n'\'' "$changes" | awk -F '\''\t'\'' -v side=$1 '\''
 		split(substr($1, 2), change, " ") && change[side] ~ /^1[02]/ { print change[side], change[side + 2] "\t" $2 }'\''
 }
 on_index() (
-	temporary=$(mktemp -d "$scratch/hrun-XXXXXX" 2>/dev/null || mktemp -d "$PWD/.git/hrun-XXXXXX") || exit
+	temporary=$(mktemp -d "$scratch/hrun-XXXXXX" 2>/dev/null || mktemp -d "$gitdir/hrun-XXXXXX") || exit
 	trap '\''rm -rf "$temporary"'\'' EXIT
 	export GIT_INDEX_FILE="$temporary/index"
 	safe="$safe -c core.splitIndex=false -c core.ignoreStat=false -c core.sparseCheckout=false"
@@ -171,16 +172,76 @@ if interrupted; then
 				!rest { rest = $0 == "next"; seen[$2] = 1; next }
 				NF && !seen[$NF]++ && n++ < 10'\''
 		}
-		except "" "$(except "$reached" "$l" && echo && printf '\''%s\n'\'' "$staged")" | tr '\''\t'\'' '\'' '\'' | sed '\''s/^/dirty /'\''
-		except "$reached" "$killed" | sed '\''s/^/obstacle /'\''
+		report() { within=$within awk -F '\''\t'\'' -v word=$1 '\''{ $NF = ENVIRON["within"] $NF; print word, $0 }'\''; }
+		except "" "$(except "$reached" "$l" && echo && printf '\''%s\n'\'' "$staged")" | report dirty
+		except "$reached" "$killed" | report obstacle
 		l=
 	fi
 fi
 [ -z "$l" ] || printf '\''%s\n'\'' "$l" | head -n 10 | sed '\''s/^/dirty /'\''
 [ -z "$l" ] || g ls-files --killed | head -n 10 | sed '\''s/^/obstacle /'\''
-l=$(g submodule status --recursive) || [ -n "$reached" ] || exit
-printf '\''%s\n'\'' "$l" | sed -n '\''s/^[-+U]//p'\'' | head -n 10 | sed '\''s/^/submodule /'\''
-l=$(g submodule -q foreach --recursive '\''l=$(git status --porcelain --untracked-files=no --ignore-submodules=all) || exit
+excused() { [ -n "$reached" ] || printf '\''%s\n'\'' "$found" | grep -qx interrupted; }
+found=$(g submodule -q foreach --recursive '\''g() { git $safe "$@"; }
+gitdir=$(git rev-parse --absolute-git-dir) && within=$displaypath/ || exit
+l=$(git status --porcelain --untracked-files=no --ignore-submodules=all) || exit
+reached=
+if [ -f "$gitdir/hrun-checkout-1" ]; then
+	echo interrupted
+	scratch=${TMPDIR:-/tmp}
+	base=$(g rev-parse --verify -q HEAD || g hash-object -t tree /dev/null) || exit
+list() { g -c core.quotePath=false "$@"; }
+interrupted() { [ -f "$gitdir/hrun-checkout-1" ] && read -r from to <"$gitdir/hrun-checkout-1" && [ "$from" = "$base" ] && g cat-file -e "$to^{tree}" 2>/dev/null; }
+changes() { list diff-tree -r --ignore-submodules=all "$@" "$base" "$to"; }
+entries() {
+	printf '\''\'\'''\''%s\n'\''\'\'''\'' "$changes" | awk -F '\''\'\'''\''\t'\''\'\'''\'' -v side=$1 '\''\'\'''\''
+		split(substr($1, 2), change, " ") && change[side] ~ /^1[02]/ { print change[side], change[side + 2] "\t" $2 }'\''\'\'''\''
+}
+on_index() (
+	temporary=$(mktemp -d "$scratch/hrun-XXXXXX" 2>/dev/null || mktemp -d "$gitdir/hrun-XXXXXX") || exit
+	trap '\''\'\'''\''rm -rf "$temporary"'\''\'\'''\'' EXIT
+	export GIT_INDEX_FILE="$temporary/index"
+	safe="$safe -c core.splitIndex=false -c core.ignoreStat=false -c core.sparseCheckout=false"
+	g update-index --index-info && eval "$1"
+)
+cut_off() {
+	[ -f "./$file" ] && [ ! -L "./$file" ] && size=$(wc -c <"./$file") && [ $((size % 1024)) = 0 ] &&
+	g cat-file -e "$1" 2>/dev/null && g cat-file blob "$1" 2>/dev/null | head -c $size | cmp -s - "./$file"
+}
+half_done() (
+	differing='\''\'\'''\''g update-index -q --refresh && list diff-files --name-status'\''\'\'''\''
+	changes=$(changes) && old=$(entries 1 | on_index "$differing") && new=$(entries 2 | on_index "$differing") &&
+	tags=$(list ls-files -t) || exit
+	printf '\''\'\'''\''%s\n'\''\'\'''\'' "$old" next "$new" next "$tags" next "$changes" | awk -F '\''\'\'''\''\t'\''\'\'''\'' '\''\'\'''\''
+		$0 == "next" { part++; next }
+		part == 2 { if (/^S /) sparse[substr($0, 3)] = 1; next }
+		NF < 2 { next }
+		part == 0 { old[$2] = $1; next }
+		part == 1 { new[$2] = $1; next }
+		{ split($1, change, " "); path = $2; had = change[1] ~ /^:1[02]/; verb = had ? "restore" : "remove" }
+		path in sparse || had && !(path in old) { next }
+		change[2] ~ /^1[02]/ && !(path in new) || had && old[path] == "D" { print verb "\t" path; next }
+		had || new[path] == "M" { print verb, change[3], change[4] "\t" path }'\''\'\'''\'' |
+	while IFS='\''\'\'''\''	'\''\'\'''\'' read -r entry file; do
+		set -- $entry
+		if [ $# = 1 ] || cut_off $2 || cut_off $3; then printf '\''\'\'''\''%s\t%s\n'\''\'\'''\'' $1 "$file"; fi
+	done
+)
+if interrupted; then
+		edits() { list "$@" --name-status --no-renames --ignore-submodules=all --; }
+		reached=$(half_done) && l=$(edits diff) && killed=$(list ls-files --killed) &&
+		staged=$(edits diff-index --cached "$to") || exit
+		[ -z "$staged" ] || staged=$(edits diff-index --cached "$base") || exit
+		except() {
+			printf '\''\'\'''\''%s\n'\''\'\'''\'' "$1" next "$2" | awk -F '\''\'\'''\''\t'\''\'\'''\'' '\''\'\'''\''
+				!rest { rest = $0 == "next"; seen[$2] = 1; next }
+				NF && !seen[$NF]++ && n++ < 10'\''\'\'''\''
+		}
+		report() { within=$within awk -F '\''\'\'''\''\t'\''\'\'''\'' -v word=$1 '\''\'\'''\''{ $NF = ENVIRON["within"] $NF; print word, $0 }'\''\'\'''\''; }
+		except "" "$(except "$reached" "$l" && echo && printf '\''\'\'''\''%s\n'\''\'\'''\'' "$staged")" | report dirty
+		except "$reached" "$killed" | report obstacle
+		l=
+	fi
+fi
 if [ -n "$l" ]; then
 	printf '\''\'\'''\''%s\n'\''\'\'''\'' "$l" | while IFS= read -r f; do
 		name=${f#???}
@@ -188,8 +249,10 @@ if [ -n "$l" ]; then
 	done
 	l=$(git ls-files --killed) || exit
 	[ -z "$l" ] || printf '\''\'\'''\''%s\n'\''\'\'''\'' "$l" | while IFS= read -r f; do printf '\''\'\'''\''obstacle %s\n'\''\'\'''\'' "$displaypath/$f"; done
-fi'\'') || [ -n "$reached" ] || exit
-[ -z "$l" ] || printf '\''%s\n'\'' "$l" | awk '\''told[$1]++ < 10'\''
+fi'\'') || excused || exit
+l=$(g submodule status --recursive) || excused || exit
+printf '\''%s\n'\'' "$l" | sed -n '\''s/^[-+U]//p'\'' | head -n 10 | sed '\''s/^/submodule /'\''
+[ -z "$found" ] || printf '\''%s\n'\'' "$found" | awk '\''told[$1]++ < 10'\''
 exit
 } </dev/null
 ' | { as 'exec sh'

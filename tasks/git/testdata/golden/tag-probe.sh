@@ -106,23 +106,24 @@ done </proc/self/mountinfo; exit 1); then echo empty; else echo 'empty, of anoth
 fi
 h=$(g rev-parse --git-dir) || exit
 echo repository
+gitdir=$PWD/.git within=
 if [ "$(g config --get remote.origin.url)" = https://example.org/app.git ]; then echo 'origin same'; else echo 'origin other'; fi
-if h=$(g rev-parse --verify -q HEAD); then echo "head $h"; elif [ ! -f .git/hrun-checkout-1 ]; then exit 0; fi
+if h=$(g rev-parse --verify -q HEAD); then echo "head $h"; elif [ ! -f "$gitdir/hrun-checkout-1" ]; then exit 0; fi
 l=$(g status --porcelain --untracked-files=no --ignore-submodules=all) || exit
 reached=
-if [ -f .git/hrun-checkout-1 ]; then
+if [ -f "$gitdir/hrun-checkout-1" ]; then
 	echo interrupted
 	scratch=${TMPDIR:-/tmp}
 	base=$(g rev-parse --verify -q HEAD || g hash-object -t tree /dev/null) || exit
 list() { g -c core.quotePath=false "$@"; }
-interrupted() { [ -f .git/hrun-checkout-1 ] && read -r from to <.git/hrun-checkout-1 && [ "$from" = "$base" ] && g cat-file -e "$to^{tree}" 2>/dev/null; }
+interrupted() { [ -f "$gitdir/hrun-checkout-1" ] && read -r from to <"$gitdir/hrun-checkout-1" && [ "$from" = "$base" ] && g cat-file -e "$to^{tree}" 2>/dev/null; }
 changes() { list diff-tree -r --ignore-submodules=all "$@" "$base" "$to"; }
 entries() {
 	printf '%s\n' "$changes" | awk -F '\t' -v side=$1 '
 		split(substr($1, 2), change, " ") && change[side] ~ /^1[02]/ { print change[side], change[side + 2] "\t" $2 }'
 }
 on_index() (
-	temporary=$(mktemp -d "$scratch/hrun-XXXXXX" 2>/dev/null || mktemp -d "$PWD/.git/hrun-XXXXXX") || exit
+	temporary=$(mktemp -d "$scratch/hrun-XXXXXX" 2>/dev/null || mktemp -d "$gitdir/hrun-XXXXXX") || exit
 	trap 'rm -rf "$temporary"' EXIT
 	export GIT_INDEX_FILE="$temporary/index"
 	safe="$safe -c core.splitIndex=false -c core.ignoreStat=false -c core.sparseCheckout=false"
@@ -161,8 +162,9 @@ if interrupted; then
 				!rest { rest = $0 == "next"; seen[$2] = 1; next }
 				NF && !seen[$NF]++ && n++ < 10'
 		}
-		except "" "$(except "$reached" "$l" && echo && printf '%s\n' "$staged")" | tr '\t' ' ' | sed 's/^/dirty /'
-		except "$reached" "$killed" | sed 's/^/obstacle /'
+		report() { within=$within awk -F '\t' -v word=$1 '{ $NF = ENVIRON["within"] $NF; print word, $0 }'; }
+		except "" "$(except "$reached" "$l" && echo && printf '%s\n' "$staged")" | report dirty
+		except "$reached" "$killed" | report obstacle
 		l=
 	fi
 fi
