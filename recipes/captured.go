@@ -16,13 +16,14 @@ type sourceFile struct {
 	*captured.File
 	reads     map[int]captured.Read
 	functions map[int]captured.Function
+	shared    map[int]captured.Shared
 }
 
 func (p *Play) sourceFile(file string) sourceFile {
 	return program.PerJob(p.Context(), file, func() sourceFile {
 		text := p.readSource(file)
 		f := captured.Parse(text.own(), text.siblings)
-		return sourceFile{f, f.Reads(), f.Functions()}
+		return sourceFile{f, f.Reads(), f.Functions(), f.Shared()}
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/held"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -13,10 +14,11 @@ import (
 // all output of the run, even if the role embeds them in other text. It has a
 // value receiver, like the method that it shadows.
 func (h Host) Decode(variable string, into any) error {
-	err := h.Host.Decode(variable, into)
-	if h.play != nil {
-		h.play.give(into)
+	if h.play == nil {
+		return h.Host.Decode(variable, into)
 	}
+	err := h.decodeShared(program.CallSite(), variable, into)
+	h.play.give(into)
 	return err
 }
 

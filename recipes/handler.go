@@ -34,6 +34,9 @@ func (hd *Handler) marker() program.Marker { return program.Marker{Name: hd.Name
 // of declaration.
 func (h *Host) Handler(name string, do tasks.Action) *Handler {
 	h.adoptFrame(do)
+	caller := program.PlaceFor(h, program.CallSite())
+	_, action := program.UserOf(do)
+	h.checkReuse(program.Marker{Name: name}, action, caller)
 	for _, hd := range h.Handlers {
 		if hd.Name != name {
 			continue
@@ -43,8 +46,11 @@ func (h *Host) Handler(name string, do tasks.Action) *Handler {
 		}
 		return hd
 	}
+	if h.isClosed() {
+		h.noteLost("handler " + name)
+	}
 	hd := &Handler{Name: name, Action: do}
-	d := declaration{handler: hd, caller: program.PlaceFor(h, program.CallSite())}
+	d := declaration{handler: hd, caller: caller}
 	if _, is := do.(program.YAMLAction); is {
 		d.inYAML = program.UserSite()
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/reuse"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -34,7 +35,11 @@ type draft struct {
 	errs      []error
 	index     workIndex
 
-	outerFrame program.Frame // that the host had before the function of [Host.After]; may be nil
+	// Of a function of [Host.After]:
+	outerFrame program.Frame // that the host had before; may be nil
+	fields     reuse.Tracker
+
+	roles []Role // of the stage, while they are running
 
 	// For the work that is being added:
 	tags    []string
@@ -69,6 +74,8 @@ type Work struct {
 	repeat bool // of an earlier task from [Host.Do]
 	placed bool // a built-in role has added it under the line of its own caller
 
+	followsResult bool // see [stepid.Step.FollowsResult]
+
 	caller   program.Caller
 	inYAML   program.Caller // the user's call for a task in YAML or a module, whose caller is hrun
 	harmless int32          // how many of the next tasks are known not to undo it
@@ -101,9 +108,13 @@ func newHost(in inventory.Host) *Host {
 
 // AddError is like [Play.AddError], and adds the host's name to the error.
 func (h *Host) AddError(err error) {
-	if err != nil {
-		h.errs = append(h.errs, err)
+	if err == nil {
+		return
 	}
+	if h.isClosed() {
+		h.play.lost.add(err)
+	}
+	h.errs = append(h.errs, err)
 }
 
 func (h *Host) addErrorAt(caller program.Caller, err error) {
@@ -195,11 +206,15 @@ func (h *Host) accepts(t tasks.Task, caller program.Caller) bool {
 			return false
 		}
 	}
-	h.checkReuse(t, caller)
+	h.checkReuse(t, undelegated(t), caller)
 	return true
 }
 
 func (h *Host) append(w Work) {
+	w.followsResult = h.followsResult()
+	if h.isClosed() && !w.debug {
+		h.noteLost(w.Task.String())
+	}
 	if place := program.PlaceFor(h, 0); place != 0 {
 		w.caller = place
 		w.placed = true
@@ -211,6 +226,7 @@ func (h *Host) append(w Work) {
 		w.inYAML = program.UserSite()
 	}
 	h.adoptCall(w)
+	h.watchShared(w)
 	if h.play != nil {
 		if adding := program.BuildOf(h.play.Context()).Adding; adding != nil {
 			adding(w.caller)

@@ -225,11 +225,15 @@ func markers(handlers []*Handler) (all []program.Marker) {
 // resolver keeps the answers, so that a later build can show what it would make of them.
 func (l *lowering) resolver(d Deferred, w Work) func([]program.Answer) (tasks.Task, []sh.Secret, error) {
 	h := l.host
-	return func(answers []program.Answer) (tasks.Task, []sh.Secret, error) {
+	return func(answers []program.Answer) (t tasks.Task, secrets []sh.Secret, err error) {
 		if h.play != nil {
 			program.OutlineOf(h.play.Context()).Answers.Store(h.keyOf(w), answers)
 		}
-		return d.resolve(answers)
+		err = h.play.callDuringRun(func() (err error) {
+			t, secrets, err = d.resolve(answers)
+			return err
+		})
+		return t, secrets, err
 	}
 }
 

@@ -94,6 +94,7 @@ func (h *Host) outline(stageTags []string) (steps []stepid.Step, named []*option
 		s.Opaque = s.Made != nil || w.branch != nil
 		s.Late = isLate(w)
 		s.BuiltIn = w.isBuiltIn()
+		s.FollowsResult = w.followsResult
 		s.Rescues = w.section.rescues()
 		s.FileUse = h.play.fileUseOf(w)
 		if o := w.options; o != nil {

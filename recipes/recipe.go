@@ -69,14 +69,18 @@ type Play struct {
 	otherVariants func()        // builds those that are left; see [Play.pauseDuringStage]
 	given         secret.Set    // secrets in parameters and variables
 	fields        reuse.Tracker // nil once the play is built
+	shared        sharedValues
 
 	recipe Recipe // that is being built, as the run has got it
 	built  []builtRecipe
 	final  bool // see [Play.RefuseUndo]
 
+	gaveResult bool // [Play.Result] has returned one
+
 	secretive atomic.Bool // a parameter or decoded variable holds a secret, possibly empty
 
 	expansion sync.Mutex // held while a function of [Host.After] runs
+	lost      lostWork
 
 	// A host identifies these by name alone. The keys are host and name.
 	handlers   map[[2]string]*Handler
@@ -163,6 +167,7 @@ func (p *Play) build(rs []Recipe) error {
 		}
 	}
 	p.fields = nil
+	p.warnOfSharedFields()
 	p.handlers, p.rollings = nil, nil // a recipe may have replaced handlers
 	for _, s := range p.Stages {
 		p.check(s)

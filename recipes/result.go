@@ -7,6 +7,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/reuse"
 	"github.com/hrun-dev/hrun/internal/program/secondrun"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/recipes/internal/captured"
@@ -40,9 +41,9 @@ func resultOf(s Step, r program.Result) (Result, error) {
 //
 // The function should be pure, since hrun may call it more than once. If its source shows that
 // it is, hrun also calls it with results that it only expects, to save round trips. It calls
-// one at a time. The function may notify the host's handlers, but not declare new ones or ask
-// for new facts. In check mode, the work is reported as waiting if the result depends on a
-// change that has not been made.
+// one at a time. The function may notify the host's handlers, but not declare new ones, ask
+// for new facts, or add stages or work for another host. In check mode, the work is reported as
+// waiting if the result depends on a change that has not been made.
 //
 // The zero Step is Skipped. A step of an earlier stage that runs once has the result of the host that ran it, which is
 // passed on as by [Play.Result].
@@ -172,6 +173,7 @@ func (p *Play) Result(s Step) (r Result, known bool) {
 			return Result{}, false
 		}
 		p.noteResult(step, fact)
+		p.gaveResult = true
 		if fact == program.FilteredOut && h.play != p && !p.Filtered() {
 			p.Warn("%s", warning.UnselectedResult.Labelf("%s: the recipe gets an empty result for %s, since %s has other parameters, and no task of its own clearly corresponds to that; "+
 				"add the task on the same line for all values, under a name that does not depend on them", program.CallSite().Short(), s.title, h.Name))
@@ -214,11 +216,13 @@ func (h *Host) expand(b *branch, r Result, stageTags []string) (work []Work, e p
 		h.draft, h.Work, h.Handlers, h.Rolling, h.frame = state, outer, handlers, rolling, frame
 		p.faults, p.asked.needs, p.Warnings = faults, needs, warnings
 	}()
-	h.draft = draft{expanding: true, outerFrame: frame, tags: b.tags, place: b.place, within: b.within + "after " + b.of.title + ": "}
+	h.draft = draft{expanding: true, outerFrame: frame, fields: reuse.Tracker{}, tags: b.tags, place: b.place, within: b.within + "after " + b.of.title + ": "}
 	h.Work, h.Handlers = nil, slices.Clone(handlers)
 	p.faults, p.asked.needs, p.Warnings = nil, nil, nil
 
-	h.addWork(func() error { return b.then(h, r) })
+	h.addWork(func() error {
+		return p.callDuringRun(func() error { return b.then(h, r) })
+	})
 	h.dropRolling()
 	h.merge()
 	h.checkHandlers()

@@ -6,22 +6,51 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/internal/program/reuse"
 )
 
-// checkReuse reports a map or a slice of an earlier task that was overwritten for this one. Another line may mean to
-// replace the value for both, but a loop does not.
-func (h *Host) checkReuse(t tasks.Task, caller program.Caller) {
-	if !h.building || h.play.fields == nil {
+// tracker returns nil unless a role or a function of [Host.After] is running.
+func (h *Host) tracker() reuse.Tracker {
+	if h.building {
+		return h.play.fields
+	}
+	return h.fields
+}
+
+// checkReuse reports a value of an earlier task, action or rolling update that was overwritten for this one. Another line
+// may mean to replace the value for both, but a loop does not.
+func (h *Host) checkReuse(title fmt.Stringer, value any, caller program.Caller) {
+	tracker := h.tracker()
+	if tracker == nil {
 		return
 	}
 	runs := program.BuildOf(h.play.Context()).Selects(h.Name)
-	for _, o := range h.play.fields.Add(undelegated(t), caller, runs) {
-		text := fmt.Sprintf("%s shares its %s with the task from %s, which gets the new values too; give each task its own copy", t, o.Field, o.Earlier.Short())
+	for _, o := range tracker.Add(value, caller, runs) {
+		text := fmt.Sprintf("%s shares its %s with the task from %s, which gets the new values too; give each task its own copy", title, o.Field, o.Earlier.Short())
+		if o.Field == "" {
+			text = fmt.Sprintf("%s is the same pointer as the one from %s, which gets the new values too; make a new one each time", title, o.Earlier.Short())
+		}
 		if o.Earlier == caller {
 			h.addErrorAt(caller, errors.New(text))
 		} else {
 			h.play.Warn("%s", warning.OverwrittenField.Label(caller.Short()+": "+text))
+		}
+	}
+}
+
+// rollingTitle names a rolling update in a message.
+type rollingTitle struct{ *Rolling }
+
+func (r rollingTitle) String() string { return fmt.Sprintf("the rolling update %q", r.Name) }
+
+// checkSharedRollings follows the roles, since those set the fields.
+func (h *Host) checkSharedRollings() {
+	if h.Rolling != nil {
+		h.checkReuse(rollingTitle{h.Rolling}, h.Rolling, h.rollingAt)
+	}
+	for _, hd := range h.Handlers {
+		if hd.Rolling != nil {
+			h.checkReuse(rollingTitle{hd.Rolling}, hd.Rolling, h.callerOf(hd))
 		}
 	}
 }

@@ -9,9 +9,12 @@ import (
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/recipestest"
+	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/packages"
 	"github.com/hrun-dev/hrun/tasks/sh"
+	"github.com/hrun-dev/hrun/tasks/user"
 )
 
 func withEnvironment(name string, env map[string]string) command.Run {
@@ -19,6 +22,7 @@ func withEnvironment(name string, env map[string]string) command.Run {
 }
 
 func TestOverwrittenFieldOfAnEarlierTaskIsRefused(t *testing.T) {
+	settings := make([]file.Setting, 0, 1)
 	for name, c := range map[string]struct {
 		turn    func(h *recipes.Host, item string, env map[string]string, list []string)
 		refused string // the field
@@ -47,6 +51,17 @@ func TestOverwrittenFieldOfAnEarlierTaskIsRefused(t *testing.T) {
 		"append with room to spare": {func(h *recipes.Host, item string, _ map[string]string, list []string) {
 			h.Task(packages.Set{Names: append(list, item)})
 		}, "Names"},
+		"append to a list of structs": {func(h *recipes.Host, item string, _ map[string]string, _ []string) {
+			h.Task(file.Settings{Path: "/etc/" + item, Settings: append(settings, file.Setting{Key: "site", Value: item})})
+		}, "Settings"},
+		"a pointer to one variable": {func(h *recipes.Host, item string, _ map[string]string, list []string) {
+			list[0] = "/bin/" + item
+			h.Task(user.Account{Name: item, Shell: &list[0]})
+		}, "Shell"},
+		"a handler": {func(h *recipes.Host, item string, env map[string]string, _ []string) {
+			env["SITE"] = item
+			h.Handler(item, recipes.As("www", command.Action{Script: "true", Environment: env}))
+		}, "Environment"},
 		"a copy": {func(h *recipes.Host, item string, env map[string]string, _ []string) {
 			env["SITE"] = item
 			h.Do(withEnvironment(item, maps.Clone(env)))
@@ -120,5 +135,66 @@ func TestValueThatAnotherLineReplacesWarns(t *testing.T) {
 	warnings := strings.Join(s.Play().Warnings, "")
 	if !strings.Contains(warnings, "command second shares its Environment") {
 		t.Errorf("warnings: %q", warnings)
+	}
+}
+
+// buildOnTwo builds a role for the hosts a and b, of which only a has variables.
+func buildOnTwo(t *testing.T, role recipes.Role) (*recipes.Play, error) {
+	inv := recipestest.Inventory(t, "all: {hosts: {a: {port: 9090, web: {port: 9090, tls: false}}, b: {web: {name: shop}}}}")
+	return recipes.Build(inv, nil, recipeFunc(func(p *recipes.Play) error { return p.On("all", role) }))
+}
+
+func TestPointerThatHostsOverwriteIsRefused(t *testing.T) {
+	task := &command.Run{Name: "join"}
+	rolling := &recipes.Rolling{Name: "web"}
+	gates := make([]tasks.Task, 0, 1)
+	drain := func(h *recipes.Host) tasks.Task {
+		return command.Run{Name: "drain", Script: "drain " + sh.Word(h.Name)}
+	}
+	for want, role := range map[string]func(*recipes.Host){
+		"command join is the same pointer": func(h *recipes.Host) {
+			task.Script = "join " + sh.Word(h.Name)
+			h.Do(task)
+		},
+		`the rolling update "web" is the same pointer`: func(h *recipes.Host) {
+			h.Handler("restart", command.Action{Script: "true"}).Rolling = rolling
+			rolling.Before = []tasks.Task{drain(h)}
+		},
+		`the rolling update "web" shares its Gate`: func(h *recipes.Host) {
+			h.RollingUpdate(&recipes.Rolling{Name: "web", Gate: append(gates, drain(h))})
+		},
+		"<nil>": func(h *recipes.Host) {
+			h.RollingUpdate(rolling)
+			h.Do(task)
+			task.Script += "; join " + sh.Word(h.Name)
+			rolling.Gate = append(rolling.Gate, command.Run{Name: h.Name, Script: "true"})
+		},
+	} {
+		task.Script = "true"
+		*rolling = recipes.Rolling{Name: "web"}
+		_, err := buildOnTwo(t, recipes.RoleFunc(func(h *recipes.Host) error {
+			role(h)
+			return nil
+		}))
+		if !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("got %v, want %s", err, want)
+		}
+	}
+}
+
+func TestMapThatAFunctionOfAfterOverwritesFailsTheHost(t *testing.T) {
+	p := recipes.Must(buildOnTwo(t, recipes.RoleFunc(func(h *recipes.Host) error {
+		h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error {
+			env := map[string]string{}
+			for _, site := range []string{"blog", "shop"} {
+				env["SITE"] = site
+				h.Do(withEnvironment(site, env))
+			}
+			return nil
+		})
+		return nil
+	})))
+	if run := recipestest.Simulate(t, p).Apply(); !strings.Contains(run, "command shop shares its Environment") {
+		t.Error(run)
 	}
 }

@@ -82,13 +82,16 @@ func (p *Play) On(pattern string, roles ...Role) error {
 
 // Stage adds a stage that applies the roles, in order, to every host.
 func (p *Play) Stage(name string, hosts []inventory.Host, roles ...Role) *Stage {
+	if program.Built(p.Context()) {
+		p.noteLostStage(name)
+	}
 	s := &Stage{Name: name, play: p}
 	seen, place := map[string]bool{}, "stage "+strconv.Itoa(len(p.Stages)+1)
 	s.adoptFlow(roles)
 	p.held().Search(roles)
 	for _, in := range hosts {
 		h := newHost(in)
-		h.play, h.draft = p.playOf(in), draft{stage: len(p.Stages) + 1, place: place, within: name + ": ", building: true, varies: p.aside != nil}
+		h.play, h.draft = p.playOf(in), draft{stage: len(p.Stages) + 1, place: place, within: name + ": ", building: true, roles: roles, varies: p.aside != nil}
 		if seen[in.Name] {
 			h.AddError(errors.New("the host is listed twice in the stage"))
 		}
@@ -99,7 +102,9 @@ func (p *Play) Stage(name string, hosts []inventory.Host, roles ...Role) *Stage 
 		for _, end := range *program.StageEndsOf[Host](p.Context(), h.play, in.Name) {
 			h.addWork(func() error { return end(h) })
 		}
+		h.checkSharedRollings()
 		h.building = false
+		h.roles = nil
 		h.dropRolling()
 		h.merge()
 		h.play.checkHost(s, h)

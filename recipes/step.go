@@ -70,6 +70,9 @@ func (s Step) edit(set func(*Work) error) Step {
 	}
 	for i, w := range slices.Backward(s.host.Work) {
 		if w.options == s.options {
+			if s.host.isClosed() {
+				s.host.noteLost("an option of " + s.title)
+			}
 			if err := set(&s.host.Work[i]); err != nil {
 				s.host.addErrorAt(w.caller, fmt.Errorf("%s: %w", s.title, err))
 			}

@@ -29,6 +29,9 @@ func (t taggedRole) on(h *Host) error {
 	h.AddError(checkTags(t.tags))
 	defer h.tag(t.tags)()
 	role := *t.role
+	if h.building {
+		h.roles = append(slices.Clip(h.roles), role)
+	}
 	if h.play != nil {
 		program.PerBuild(h.play.Context(), t.role, func() bool {
 			h.play.held().Search(role)

@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks/command"
 )
 
 // colourful is a play that makes machines, gives each a colour, and paints
@@ -151,6 +152,28 @@ func TestFailuresBeforeFactsAreNotCountedAgain(t *testing.T) {
 	var stopped *runner.StoppedError
 	if err == nil || errors.As(err, &stopped) || m.read("a", "paint") != "red\n" || sum.Hosts["b"].Failed != 1 {
 		t.Errorf("%v %+v", err, sum.Hosts)
+	}
+}
+
+func TestTaskForAStageThatHasRunStopsTheRun(t *testing.T) {
+	t.Parallel()
+	for _, waits := range []bool{true, false} {
+		m := newMachines(t, "a")
+		_, _, err := m.runRecipe(false, func(p *recipes.Play) error {
+			var read recipes.Step
+			first := p.Stage("read", m.host[:1], recipes.RoleFunc(func(h *recipes.Host) error {
+				read = h.Task(command.Read{Name: "token", Script: "true"})
+				return nil
+			}))
+			_, known := p.Result(read)
+			if known || !waits {
+				first.Hosts[0].Do(recipes.Message{Name: "late"})
+			}
+			return nil
+		})
+		if (err != nil) != waits || waits && !strings.Contains(err.Error(), "late comes too late for stage read, which has run") {
+			t.Errorf("waits: %t: %v", waits, err)
+		}
 	}
 }
 

@@ -36,7 +36,7 @@ func Bind(h *recipes.Host, into Struct) error {
 	if s.Walk != nil {
 		s.Walk.Bound(fields)
 	}
-	switch err := s.Bind(fields); {
+	switch err := s.BindShared(program.CallSite(), fields); {
 	case s.Walk != nil && s.Walk.Lenient:
 		return nil
 	case err != nil:

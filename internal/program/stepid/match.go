@@ -27,6 +27,9 @@ type Step struct {
 	Late        bool     // that function is the user's, so it may hold what the build has read
 	Rereads     bool     // it is a nested function of Host.After whose source shows a read
 
+	// FollowsResult says that the recipe has got a result, and only then added the step to an earlier stage.
+	FollowsResult bool
+
 	// Unmatched says that the recipe uses its result, but that it is not known to be a step that has run.
 	Unmatched bool
 

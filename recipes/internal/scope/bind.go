@@ -47,7 +47,8 @@ type binding struct {
 	opened bool       // it has a value source, which templates do not read
 	left   value.Node // the field's value afterwards
 
-	omitted bool // the variable is omit, so the field has its default
+	omitted      bool // the variable is omit, so the field has its default
+	keepsDefault bool // for that reason, or because the variable is not set
 }
 
 // bindingOf returns the binding of a field, or of the one that it may be a copy of, or nil.
@@ -226,6 +227,7 @@ func (s *Scope) bind(view *vars.View, b *binding, others func() []string) []deco
 		found, err = b.takeDefault(view)
 	}
 	b.found = found
+	b.keepsDefault = !found || own && !b.written
 	switch {
 	case s.Incomplete && (err != nil || n.HasTemplate() || f.OfAnsible()):
 		return nil

@@ -165,7 +165,7 @@ func (s *search) find(ctx context.Context) (rebuilt, error) {
 		if err == nil {
 			err = s.check(r)
 			if err == nil {
-				return r, nil
+				return r, s.past.checkAdded(r.start)
 			}
 			s.loop.Add(slices.Concat(r.start, r.rest).steps())
 			s.misses++
@@ -213,6 +213,23 @@ func (p past) checkNames(start past) error {
 		names[s.name]--
 		if names[s.name] < 0 {
 			return s.missing()
+		}
+	}
+	return nil
+}
+
+// checkAdded finds a step that a recipe has added to an earlier stage once it had a result. It would never run.
+func (p past) checkAdded(start past) error {
+	type place struct{ host, line, yamlLine string }
+	ran := map[place]bool{}
+	for _, s := range p.steps() {
+		ran[place{s.Host, s.Line, s.YAMLLine}] = true
+	}
+	for _, stage := range start {
+		for _, s := range stage.steps {
+			if s.FollowsResult && !ran[place{s.Host, s.Line, s.YAMLLine}] {
+				return fmt.Errorf("%s: %s comes too late for stage %s, which has run; add it in a new stage", cmp.Or(s.YAMLLine, s.Line), s.Title, stage.name)
+			}
 		}
 	}
 	return nil

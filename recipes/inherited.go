@@ -1,0 +1,56 @@
+package recipes
+
+import (
+	"reflect"
+
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/reuse"
+	"github.com/hrun-dev/hrun/internal/value/decode"
+)
+
+// decodeShared decodes a variable, and warns if the host thereby keeps a value of another; see [reuse.Decodings].
+func (h *Host) decodeShared(caller program.Caller, variable string, into any) error {
+	target := reflect.ValueOf(into)
+	if target.Kind() != reflect.Pointer || target.IsNil() {
+		return h.Host.Decode(variable, into)
+	}
+	ctx := h.play.Context()
+	fields := decodedFields(variable, target.Elem())
+	inherited, end := reuse.DecodingsOf(ctx).Begin(reuse.Site{Caller: caller, Name: variable}, h.Name, fields)
+	err := h.Host.Decode(variable, into)
+	end()
+	if err != nil || len(inherited) == 0 || !program.BuildOf(ctx).Selects(h.Name) {
+		return err
+	}
+
+	// A field that keeps its default in a second target is not set by the host.
+	second := reflect.New(target.Type().Elem())
+	others := decodedFields(variable, second.Elem())
+	for _, i := range inherited {
+		others[i.Index].Value.Set(i.Default)
+	}
+	_ = h.Host.Decode(variable, second.Interface()) // it may lack a required field that the target had
+	for _, i := range inherited {
+		if f := fields[i.Index]; !reflect.DeepEqual(f.Value.Interface(), others[i.Index].Value.Interface()) {
+			h.play.Warn("%s", reuse.InheritedWarning(caller, f.Name))
+		}
+	}
+	return nil
+}
+
+// decodedFields returns the parts of a target that a variable sets one by one.
+func decodedFields(name string, target reflect.Value) (all []reuse.Field) {
+	if !decode.IsGroup(target.Type()) {
+		return []reuse.Field{{Name: name, Value: target}}
+	}
+	for f, field := range target.Fields() {
+		key, isNamed := decode.FieldName(f)
+		switch {
+		case isNamed:
+			all = append(all, decodedFields(name+"."+key, field)...)
+		case f.Anonymous && decode.IsGroup(f.Type):
+			all = append(all, decodedFields(name, field)...)
+		}
+	}
+	return all
+}
