@@ -58,6 +58,7 @@ func (f Filter) build(ctx context.Context, known Facts, inv *inventory.Inventory
 	p.past = program.PastOf(known)
 	p.paused = pausedbuild.Of(ctx, known)
 	program.OutlineOf(p.ctx).Steps = p.outline
+	program.OutlineOf(p.ctx).Tally = p.tally
 	program.OutlineOf(p.ctx).Hides = p.hides
 	program.OutlineOf(p.ctx).AfterFuncs = p.afterFuncs
 	program.OutlineOf(p.ctx).LocalTasks = p.localTasks

@@ -50,6 +50,7 @@ func (c *Client) Apply(ctx context.Context, rs ...recipes.Recipe) (Result, error
 	if err != nil {
 		return Result{}, err
 	}
+	job.state.mayBeEdited = false
 	return job.Apply(ctx)
 }
 
@@ -60,6 +61,7 @@ func (c *Client) Check(ctx context.Context, rs ...recipes.Recipe) (Result, error
 	if err != nil {
 		return Result{Check: true}, err
 	}
+	job.state.mayBeEdited = false
 	return job.Check(ctx)
 }
 

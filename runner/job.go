@@ -58,6 +58,8 @@ type Job struct {
 	// Playbooks are slow to read. So the first run takes the play of Prepare, if it has only
 	// playbooks and the context is this one.
 	preparedIn context.Context
+
+	state recipeState
 }
 
 // Prepare builds the recipes without contacting any host, and creates the secrets that
@@ -90,6 +92,7 @@ func (c *Client) job(ctx context.Context, preview bool, rs []recipes.Recipe) (*J
 	if !preview {
 		j.buildReads = &buildreads.Finder{}
 	}
+	j.state.start(rs)
 	for again := true; again; {
 		again = j.buildReads.Observe(0, func() { _, err = j.build(ctx, nil) })
 		if err != nil {
@@ -113,6 +116,7 @@ func (c *Client) job(ctx context.Context, preview bool, rs []recipes.Recipe) (*J
 	if !j.cleanups.Run() && onlyPlaybooks(j.play) && reflect.ValueOf(ctx).Comparable() {
 		j.preparedIn = ctx
 	}
+	j.state.mayBeEdited = !q.options.CommandLine
 	return j, nil
 }
 
@@ -328,12 +332,27 @@ func (j *Job) run(ctx context.Context, pass jobPass, out report.Reporter) (Resul
 	return newResult(summary, slices.Concat(j.request.warnings, warnings.all()), err), newRunError(err)
 }
 
-func (j *Job) build(ctx context.Context, known recipes.Facts) (play *recipes.Play, err error) {
+func (j *Job) build(ctx context.Context, known recipes.Facts) (*recipes.Play, error) {
 	unused := j.preparedIn == ctx
 	j.preparedIn = nil
 	if unused && len(known) == 0 {
 		return j.play, nil
 	}
+	_, err := j.buildOnce(ctx, known)
+	if err == nil && len(known) == 0 {
+		err = j.checkState(ctx)
+	}
+	err = cmp.Or(err, j.state.err)
+	if err != nil {
+		return nil, err
+	}
+	for _, text := range j.state.warnings {
+		j.play.Warn("%s", text)
+	}
+	return j.play, nil
+}
+
+func (j *Job) buildOnce(ctx context.Context, known recipes.Facts) (play *recipes.Play, err error) {
 	defer func() {
 		if recovered := recover(); recovered != nil { // its value may hold a secret
 			e := NewPanicError(recovered)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/localos/fileaccess"
+	"github.com/hrun-dev/hrun/internal/program/buildstate"
 	"github.com/hrun-dev/hrun/internal/program/cachedfile"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/inventory"
@@ -17,6 +18,8 @@ import (
 // Outline gives the runner the work of a play as data, so that it can compare two builds.
 type Outline struct {
 	Steps func(stage int) []stepid.Step
+
+	Tally func() buildstate.Tally
 
 	Recipes []any // as the program has passed them
 

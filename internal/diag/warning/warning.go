@@ -26,6 +26,7 @@ const (
 	BastionKey             Name = "bastion-key"
 	BeyondPlan             Name = "beyond-plan"
 	BrokenInclude          Name = "broken-include"
+	BuildState             Name = "build-state"
 	CAExpiry               Name = "ca-expiry"
 	ClusterOverride        Name = "cluster-override"
 	CorosyncChange         Name = "corosync-change"
@@ -134,7 +135,7 @@ const (
 // Names returns all names, sorted.
 func Names() []Name {
 	return []Name{
-		AfterVariable, AnsibleDifference, AnsibleVersion, BastionKey, BeyondPlan, BrokenInclude, CAExpiry, ClusterOverride, CorosyncChange, DanglingLink, DatabaseEncoding, DatabaseHost, DatabaseNoPassword, DatabaseOtherAccount, DatabasePrivilege, DatabaseSecondPassword, DecimalMode,
+		AfterVariable, AnsibleDifference, AnsibleVersion, BastionKey, BeyondPlan, BrokenInclude, BuildState, CAExpiry, ClusterOverride, CorosyncChange, DanglingLink, DatabaseEncoding, DatabaseHost, DatabaseNoPassword, DatabaseOtherAccount, DatabasePrivilege, DatabaseSecondPassword, DecimalMode,
 		DefaultMode, DefaultStatsPassword, DerivedDefault, DroppedScript, DuplicateKey, ExperimentalProvider, FactCache, FailedNotifier, FailedPart, FenceRace, FencingOff, FilePermissions,
 		FirewalldClients, FirewalldConflict, ForeignLink, FormerLogin, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, HAProxySharedPort, HostRecord,
 		IdleNotifier, IgnoredGoRole, IgnoredInventory, IgnoredPlugin, IgnoredSetting, InheritedPaid, InventoryProgram, IrreversibleChange, JoinedLines,
