@@ -29,6 +29,9 @@ func (w Work) endsFlush() bool {
 // If a handler fails, the remaining tasks are skipped, as after any failed
 // task.
 func (h *Host) Flush() {
+	if h.isClosed() {
+		h.noteLost("Flush")
+	}
 	h.addFlush(flushCall{caller: program.CallSite(), section: h.section})
 }
 

@@ -112,7 +112,7 @@ func (h *Host) AddError(err error) {
 		return
 	}
 	if h.isClosed() {
-		h.play.lost.add(err)
+		h.play.running.fail(h, err)
 	}
 	h.errs = append(h.errs, err)
 }
@@ -169,6 +169,9 @@ func (h *Host) add(added Work) {
 // makes the change, so they all get its handlers and tags.
 func (h *Host) addAgain(last int, added Work) {
 	title := added.Task.String()
+	if h.isClosed() && len(added.Notify) > 0 {
+		h.noteLost("a handler of " + title)
+	}
 	for i := last; i >= 0; i-- {
 		w := &h.Work[i]
 		if w.Task.String() != title {

@@ -2,6 +2,7 @@ package recipes
 
 import (
 	"reflect"
+	"slices"
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/reuse"
@@ -19,6 +20,7 @@ func (h *Host) decodeShared(caller program.Caller, variable string, into any) er
 	inherited, end := reuse.DecodingsOf(ctx).Begin(reuse.Site{Caller: caller, Name: variable}, h.Name, fields)
 	err := h.Host.Decode(variable, into)
 	end()
+	inherited = slices.DeleteFunc(inherited, func(i reuse.Inherited) bool { return !equalValues(fields[i.Index].Value, i.Value) })
 	if err != nil || len(inherited) == 0 || !program.BuildOf(ctx).Selects(h.Name) {
 		return err
 	}
@@ -31,12 +33,14 @@ func (h *Host) decodeShared(caller program.Caller, variable string, into any) er
 	}
 	_ = h.Host.Decode(variable, second.Interface()) // it may lack a required field that the target had
 	for _, i := range inherited {
-		if f := fields[i.Index]; !reflect.DeepEqual(f.Value.Interface(), others[i.Index].Value.Interface()) {
+		if f := others[i.Index]; equalValues(f.Value, i.Default) {
 			h.play.Warn("%s", reuse.InheritedWarning(caller, f.Name))
 		}
 	}
 	return nil
 }
+
+func equalValues(a, b reflect.Value) bool { return reflect.DeepEqual(a.Interface(), b.Interface()) }
 
 // decodedFields returns the parts of a target that a variable sets one by one.
 func decodedFields(name string, target reflect.Value) (all []reuse.Field) {

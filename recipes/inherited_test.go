@@ -31,10 +31,11 @@ func TestHostThatKeepsTheValueOfAnotherGetsAWarning(t *testing.T) {
 		role recipes.RoleFunc
 		want string // the inherited names
 	}{
-		"a variable":    {func(h *recipes.Host) error { return h.Decode("port", &port) }, "port"},
-		"some fields":   {func(h *recipes.Host) error { return h.Decode("web", &web) }, "web.port web.tls"},
-		"a flat struct": {func(h *recipes.Host) error { return vars.Bind(h, &flat) }, "port"},
-		"set on both":   {func(h *recipes.Host) error { return h.Decode("web", &all) }, ""},
+		"a variable":     {func(h *recipes.Host) error { return h.Decode("port", &port) }, "port"},
+		"some fields":    {func(h *recipes.Host) error { return h.Decode("web", &web) }, "web.port web.tls"},
+		"a flat struct":  {func(h *recipes.Host) error { return vars.Bind(h, &flat) }, "port"},
+		"set on both":    {func(h *recipes.Host) error { return h.Decode("web", &all) }, ""},
+		"a random value": {func(h *recipes.Host) error { return h.Decode("id", &port) }, ""},
 		"a reset": {func(h *recipes.Host) error {
 			port = 80
 			return h.Decode("port", &port)

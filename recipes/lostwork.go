@@ -1,6 +1,7 @@
 package recipes
 
 import (
+	"cmp"
 	"fmt"
 	"sync"
 
@@ -10,39 +11,62 @@ import (
 // A run takes its steps from the play before it starts. So a function of [Host.After] can only add work to its own
 // host, and one that makes a [Deferred] task can add none. Anything else would be lost, and fails the function instead.
 
-// lostWork has what was added to a play after its build. A program may do that before a run, so it only
-// counts while such a function is being called.
-type lostWork struct {
-	mu    sync.Mutex
-	count int
-	last  error
+// runningCalls has the calls of such functions that are under way, by their hosts. A program may also add to a play
+// between its build and its run, which is no mistake.
+type runningCalls struct {
+	mu     sync.Mutex
+	byHost map[*Host]*runningCall
 }
 
-func (l *lostWork) add(err error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.count++
-	l.last = err
+type runningCall struct {
+	isAfter bool
+	lost    error
 }
 
-func (l *lostWork) state() (count int, last error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.count, l.last
-}
-
-// callDuringRun returns the error of a function, or else one for the work that was lost during the call.
-func (p *Play) callDuringRun(function func() error) error {
-	if p == nil {
-		return function()
+// call returns the error of a function, or else one for the work that was lost during the call.
+func (r *runningCalls) call(h *Host, isAfter bool, function func() error) (err error) {
+	c := &runningCall{isAfter: isAfter}
+	r.mu.Lock()
+	if r.byHost == nil {
+		r.byHost = map[*Host]*runningCall{}
 	}
-	before, _ := p.lost.state()
-	err := function()
-	after, lost := p.lost.state()
-	if err == nil && after > before {
-		return lost
+	r.byHost[h] = c
+	r.mu.Unlock()
+	defer func() {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		if r.byHost[h] == c {
+			delete(r.byHost, h)
+		}
+		err = cmp.Or(err, c.lost)
+	}()
+	return function()
+}
+
+// fail takes the host that work was meant for, or nil. Deferred tasks are made concurrently, so unless one is that
+// host's, any of the calls may be at fault.
+func (r *runningCalls) fail(target *Host, err error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if c := r.byHost[target]; c != nil {
+		c.lost = cmp.Or(c.lost, err)
+		return
 	}
-	return err
+	for _, c := range r.byHost {
+		c.lost = cmp.Or(c.lost, err)
+	}
+}
+
+// hasAfter reports whether a function of After is among the calls.
+func (r *runningCalls) hasAfter() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, c := range r.byHost {
+		if c.isAfter {
+			return true
+		}
+	}
+	return false
 }
 
 // isClosed reports whether a run would not see more work of the host.
@@ -50,18 +74,18 @@ func (h *Host) isClosed() bool {
 	return !h.building && !h.expanding && h.play != nil && program.Built(h.play.Context())
 }
 
-// noteLost takes a task, a handler or an option for a host that is closed.
+// noteLost takes work for a host that is closed.
 func (h *Host) noteLost(what string) {
-	h.play.lost.add(fmt.Errorf("%s: %s comes too late for %s; during a run, only a function of After can add work, "+
-		"and only to the host that it is given; for another host, use Step.On or Play.Result", program.UserSite().Short(), what, h.Name))
+	h.play.running.fail(h, fmt.Errorf("%s: %s comes too late for %s; a function of After can only add work to the host that it is given, "+
+		"and that of a deferred task must return its task", program.UserSite().Short(), what, h.Name))
+}
+
+// noteLostStage takes a stage for a play that is built.
+func (p *Play) noteLostStage(name string) {
+	p.running.fail(nil, fmt.Errorf("%s: stage %s comes too late, since the run has started; add it in Build, after Play.Result", program.UserSite().Short(), name))
 }
 
 // followsResult implements [stepid.Step.FollowsResult] for the work that the host is getting.
 func (h *Host) followsResult() bool {
 	return !h.building && !h.expanding && h.play != nil && h.play.gaveResult
-}
-
-// noteLostStage takes a stage for a play that is built.
-func (p *Play) noteLostStage(name string) {
-	p.lost.add(fmt.Errorf("%s: stage %s comes too late, since the run has started; add it in Build, after Play.Result", program.UserSite().Short(), name))
 }

@@ -22,12 +22,15 @@ func TestWorkThatARunWouldLoseFailsItsFunction(t *testing.T) {
 		add  func(otherStage)
 		want string // empty if the run succeeds
 	}{
-		"a task":    {func(s otherStage) { s.host.Do(recipes.Message{Name: "note late"}) }, "note late comes too late for b"},
-		"a handler": {func(s otherStage) { s.host.Handler("ring", bell{"ding"}) }, "handler ring comes too late for b"},
-		"an option": {func(s otherStage) { s.step.As("www") }, "an option of note own comes too late for b"},
-		"a stage":   {func(s otherStage) { s.play.Stage("more", nil) }, "stage more comes too late"},
-		"an error":  {func(s otherStage) { s.host.AddError(errors.New("no token")) }, "no token"},
-		"a message": {func(s otherStage) { s.host.Debug("hello") }, ""},
+		"a task":               {func(s otherStage) { s.host.Do(recipes.Message{Name: "note late"}) }, "note late comes too late for b"},
+		"a handler":            {func(s otherStage) { s.host.Handler("ring", bell{"ding"}) }, "handler ring comes too late for b"},
+		"an option":            {func(s otherStage) { s.step.As("www") }, "an option of note own comes too late for b"},
+		"a stage":              {func(s otherStage) { s.play.Stage("more", nil) }, "stage more comes too late"},
+		"an error":             {func(s otherStage) { s.host.AddError(errors.New("no token")) }, "no token"},
+		"a flush":              {func(s otherStage) { s.host.Flush() }, "Flush comes too late for b"},
+		"an update":            {func(s otherStage) { s.host.RollingUpdate(&recipes.Rolling{Name: "web"}) }, "RollingUpdate comes too late for b"},
+		"an error of the play": {func(s otherStage) { s.play.AddError(errors.New("no token")) }, "no token"},
+		"a message":            {func(s otherStage) { s.host.Debug("hello") }, ""},
 	} {
 		for _, isDeferred := range []bool{false, true} {
 			play := recipestest.Build(t, recipestest.Inventory(t, "a\nb\n"), recipeFunc(func(p *recipes.Play) error {

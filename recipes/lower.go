@@ -226,10 +226,11 @@ func markers(handlers []*Handler) (all []program.Marker) {
 func (l *lowering) resolver(d Deferred, w Work) func([]program.Answer) (tasks.Task, []sh.Secret, error) {
 	h := l.host
 	return func(answers []program.Answer) (t tasks.Task, secrets []sh.Secret, err error) {
-		if h.play != nil {
-			program.OutlineOf(h.play.Context()).Answers.Store(h.keyOf(w), answers)
+		if h.play == nil {
+			return d.resolve(answers)
 		}
-		err = h.play.callDuringRun(func() (err error) {
+		program.OutlineOf(h.play.Context()).Answers.Store(h.keyOf(w), answers)
+		err = h.play.running.call(h, false, func() (err error) {
 			t, secrets, err = d.resolve(answers)
 			return err
 		})

@@ -80,7 +80,7 @@ type Play struct {
 	secretive atomic.Bool // a parameter or decoded variable holds a secret, possibly empty
 
 	expansion sync.Mutex // held while a function of [Host.After] runs
-	lost      lostWork
+	running   runningCalls
 
 	// A host identifies these by name alone. The keys are host and name.
 	handlers   map[[2]string]*Handler
@@ -100,9 +100,13 @@ func (p *Play) Context() context.Context {
 // AddError records an error in the recipe, unless it is nil. The build continues, and
 // then fails with all recorded errors.
 func (p *Play) AddError(err error) {
-	if err != nil {
-		p.faults = multierror.Append(p.faults, err)
+	if err == nil {
+		return
 	}
+	if program.Built(p.Context()) && !p.running.hasAfter() { // [Host.expand] takes the errors of those
+		p.running.fail(nil, err)
+	}
+	p.faults = multierror.Append(p.faults, err)
 }
 
 // nameOf returns a recipe's package name, followed by its type name unless that

@@ -221,7 +221,7 @@ func (h *Host) expand(b *branch, r Result, stageTags []string) (work []Work, e p
 	p.faults, p.asked.needs, p.Warnings = nil, nil, nil
 
 	h.addWork(func() error {
-		return p.callDuringRun(func() error { return b.then(h, r) })
+		return p.running.call(h, true, func() error { return b.then(h, r) })
 	})
 	h.dropRolling()
 	h.merge()

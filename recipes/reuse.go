@@ -9,12 +9,12 @@ import (
 	"github.com/hrun-dev/hrun/internal/program/reuse"
 )
 
-// tracker returns nil unless a role or a function of [Host.After] is running.
+// tracker returns nil unless the play is being built, or a function of [Host.After] is running.
 func (h *Host) tracker() reuse.Tracker {
-	if h.building {
-		return h.play.fields
+	if h.expanding || h.play == nil {
+		return h.fields
 	}
-	return h.fields
+	return h.play.fields
 }
 
 // checkReuse reports a value of an earlier task, action or rolling update that was overwritten for this one. Another line
@@ -26,11 +26,11 @@ func (h *Host) checkReuse(title fmt.Stringer, value any, caller program.Caller) 
 	}
 	runs := program.BuildOf(h.play.Context()).Selects(h.Name)
 	for _, o := range tracker.Add(value, caller, runs) {
-		text := fmt.Sprintf("%s shares its %s with the task from %s, which gets the new values too; give each task its own copy", title, o.Field, o.Earlier.Short())
+		text := fmt.Sprintf("%s shares its %s with the one from %s, which gets the new values too; give each its own copy", title, o.Field, o.Earlier.Short())
 		if o.Field == "" {
 			text = fmt.Sprintf("%s is the same pointer as the one from %s, which gets the new values too; make a new one each time", title, o.Earlier.Short())
 		}
-		if o.Earlier == caller {
+		if o.Earlier == caller && o.Certain {
 			h.addErrorAt(caller, errors.New(text))
 		} else {
 			h.play.Warn("%s", warning.OverwrittenField.Label(caller.Short()+": "+text))

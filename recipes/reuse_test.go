@@ -91,7 +91,7 @@ func TestOverwrittenFieldOfAnEarlierTaskIsRefused(t *testing.T) {
 				c.turn(h, item, env, list)
 			}
 		})
-		want := "shares its " + c.refused + " with the task from recipes/reuse_test.go:"
+		want := "shares its " + c.refused + " with the one from recipes/reuse_test.go:"
 		if (err != nil) != (c.refused != "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", name, err)
 		}
@@ -140,7 +140,7 @@ func TestValueThatAnotherLineReplacesWarns(t *testing.T) {
 
 // buildOnTwo builds a role for the hosts a and b, of which only a has variables.
 func buildOnTwo(t *testing.T, role recipes.Role) (*recipes.Play, error) {
-	inv := recipestest.Inventory(t, "all: {hosts: {a: {port: 9090, web: {port: 9090, tls: false}}, b: {web: {name: shop}}}}")
+	inv := recipestest.Inventory(t, "all: {hosts: {a: {port: 9090, web: {port: 9090, tls: false}}, b: {web: {name: shop}}}, vars: {id: '{{ 1000000 | random }}'}}")
 	return recipes.Build(inv, nil, recipeFunc(func(p *recipes.Play) error { return p.On("all", role) }))
 }
 
@@ -196,5 +196,60 @@ func TestMapThatAFunctionOfAfterOverwritesFailsTheHost(t *testing.T) {
 	})))
 	if run := recipestest.Simulate(t, p).Apply(); !strings.Contains(run, "command shop shares its Environment") {
 		t.Error(run)
+	}
+}
+
+// All hosts are meant to get the last value.
+func TestValueThatHostsCollectIsNotRefused(t *testing.T) {
+	var peers []string
+	settings := []file.Setting{{Key: "peers", Value: "self"}}
+	rolling := &recipes.Rolling{Name: "web"}
+	config := &file.Content{Path: "/etc/peers"}
+	for name, c := range map[string]struct {
+		role  func(*recipes.Host)
+		warns bool
+	}{
+		"a setting": {role: func(h *recipes.Host) {
+			settings[0].Value += " " + h.Name
+			h.Do(file.Settings{Path: "/etc/peers", Settings: settings})
+		}},
+		"a gate": {role: func(h *recipes.Host) {
+			rolling.Gate = []tasks.Task{command.Run{Name: "ping", Script: sh.Script("ping " + strings.Join(peers, " "))}}
+			h.RollingUpdate(rolling)
+		}},
+		"a text that is rendered again": {role: func(h *recipes.Host) {
+			config.Body = fmt.Sprintf("peers = %q\n", peers)
+			h.Do(config)
+		}},
+		"the same with a count": {warns: true, role: func(h *recipes.Host) {
+			config.Body = fmt.Sprintf("peers = %q\nsize = %d\n", peers, len(peers))
+			h.Do(config)
+		}},
+	} {
+		peers = nil
+		p, err := buildOnTwo(t, recipes.RoleFunc(func(h *recipes.Host) error {
+			peers = append(peers, h.Name)
+			c.role(h)
+			return nil
+		}))
+		if err != nil {
+			t.Errorf("%s: %v", name, err)
+		} else if (len(p.Warnings) > 0) != c.warns {
+			t.Errorf("%s: warnings: %q", name, p.Warnings)
+		}
+	}
+}
+
+func TestMapThatIsOverwrittenAfterTheRolesIsRefused(t *testing.T) {
+	_, err := recipes.Build(recipestest.Inventory(t, "a\nb\n"), nil, recipeFunc(func(p *recipes.Play) error {
+		env := map[string]string{}
+		for _, h := range p.Stage("join", p.Inventory.Hosts()).Hosts {
+			env["HOST"] = h.Name
+			h.Do(withEnvironment("join", env))
+		}
+		return nil
+	}))
+	if !strings.Contains(fmt.Sprint(err), "command join shares its Environment") {
+		t.Error(err)
 	}
 }

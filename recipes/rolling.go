@@ -65,6 +65,9 @@ func (h *Host) RollingUpdate(r *Rolling) {
 	if h.Rolling != nil && !h.Rolling.equal(r) {
 		h.AddError(fmt.Errorf("the host is in two different rolling updates, %q and %q", h.Rolling.Name, r.Name))
 	}
+	if h.isClosed() {
+		h.noteLost("RollingUpdate")
+	}
 	h.Rolling = r
 	h.rollingAt = program.CallSite()
 }

@@ -17,7 +17,7 @@ import (
 // sharedValues is what those functions read, in one build.
 type sharedValues struct {
 	fields []sharedField
-	hosts  map[program.Caller]int // for which fields has the values
+	hosts  map[program.Caller]int // how many have added to fields, by the line of their function
 	calls  map[sharedCall]bool
 }
 
@@ -60,7 +60,7 @@ func (h *Host) watchVariable(read captured.Shared, caller program.Caller) {
 	call := sharedCall{caller, h.stage}
 	if p.shared.calls[call] {
 		p.Warn("%s", warning.OverwrittenField.Labelf("%s: this function reads %s during the run, when it has the value of the last host or turn of the loop; "+
-			"declare the variable in line %d", caller.Short(), read.Variable, read.Line))
+			"use a new variable where line %d sets it", caller.Short(), read.Variable, read.Line))
 	}
 	if p.shared.calls == nil {
 		p.shared.calls = map[sharedCall]bool{}
@@ -124,7 +124,7 @@ func rolesOfType(name string, pending []reflect.Value) (found []reflect.Value) {
 func (p *Play) warnOfSharedFields() {
 	warned := map[program.Caller]bool{}
 	for _, f := range p.shared.fields {
-		if !warned[f.reader] && f.IsOverwritten() {
+		if !warned[f.reader] && f.Change() != reuse.Kept {
 			warned[f.reader] = true
 			p.Warn("%s", warning.OverwrittenField.Labelf("%s: this function reads the field %s during the run, when it no longer has the value that it had for %s; "+
 				"copy it to a local variable, or give the method a value receiver", f.reader.Short(), f.name, f.host))

@@ -66,6 +66,10 @@ func (r *sharedRole) readOwnCopy(h *recipes.Host) {
 	h.After(recipes.Step{}, own.announce)
 }
 
+func doNothing(*recipes.Host, recipes.Result) error { return nil }
+
+func (r *sharedRole) readNothing(h *recipes.Host) { h.After(recipes.Step{}, doNothing) }
+
 type outerRole struct{ Inner *sharedRole }
 
 func (r outerRole) On(h *recipes.Host) error { return r.Inner.On(h) }
@@ -89,6 +93,7 @@ func TestFieldThatALaterHostOverwritesGetsAWarning(t *testing.T) {
 		"deferred":      {(*sharedRole).readInDeferred, warning},
 		"a fact":        {(*sharedRole).readWithFact, warning},
 		"common values": {(*sharedRole).readCommonValues, ""},
+		"a function":    {(*sharedRole).readNothing, ""},
 		"a copy":        {(*sharedRole).readOwnCopy, ""},
 	} {
 		expectSharedWarning(t, name, &sharedRole{add: c.add}, c.want)
@@ -134,6 +139,18 @@ func TestVariableThatALaterHostOverwritesGetsAWarning(t *testing.T) {
 			}
 			return nil
 		}, "reads site during the run"},
+		"the role's variable in a block": {func(h *recipes.Host) error {
+			var home string
+			h.Try(func(h *recipes.Host) error {
+				home = "/srv/" + h.Name
+				h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error {
+					h.Do(note{Name: home})
+					return nil
+				})
+				return nil
+			})
+			return nil
+		}, ""},
 		"common values": {func(h *recipes.Host) error {
 			dir = "/srv"
 			peers = append(peers, h.Name)

@@ -165,9 +165,12 @@ func TestTaskForAStageThatHasRunStopsTheRun(t *testing.T) {
 				read = h.Task(command.Read{Name: "token", Script: "true"})
 				return nil
 			}))
-			_, known := p.Result(read)
-			if known || !waits {
-				first.Hosts[0].Do(recipes.Message{Name: "late"})
+			names := []string{"early"}
+			if _, known := p.Result(read); known || !waits {
+				names = append(names, "late")
+			}
+			for _, name := range names {
+				first.Hosts[0].Do(recipes.Message{Name: name})
 			}
 			return nil
 		})

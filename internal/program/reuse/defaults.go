@@ -39,13 +39,14 @@ type Field struct {
 // decoded is a field that a host's variable has changed.
 type decoded struct {
 	Inherited
-	host        string
-	field, left reflect.Value // left is a copy
+	host  string
+	field reflect.Value
 }
 
 // Inherited is a field that still has the value of another host.
 type Inherited struct {
 	Index   int           // among the fields
+	Value   reflect.Value // a copy
 	Default reflect.Value // the value before that
 }
 
@@ -79,14 +80,14 @@ func (d *Decodings) end(at Site, host string, fields []Field, before []reflect.V
 		e := slices.IndexFunc(earlier, func(e decoded) bool { return e.Index == i })
 		switch {
 		case isChanged && e >= 0:
-			all = append(all, decoded{Inherited{i, earlier[e].Default}, host, f.Value, copyOf(f.Value)})
+			all = append(all, decoded{Inherited{i, copyOf(f.Value), earlier[e].Default}, host, f.Value})
 		case isChanged:
-			all = append(all, decoded{Inherited{i, before[i]}, host, f.Value, copyOf(f.Value)})
+			all = append(all, decoded{Inherited{i, copyOf(f.Value), before[i]}, host, f.Value})
 		case e >= 0:
 			all = append(all, earlier[e])
 		}
 	}
-	all = slices.DeleteFunc(all, func(e decoded) bool { return equal(e.left, e.Default) })
+	all = slices.DeleteFunc(all, func(e decoded) bool { return equal(e.Value, e.Default) })
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.last == nil {
@@ -101,7 +102,7 @@ func (e decoded) isStillIn(fields []Field) bool {
 		return false
 	}
 	v := fields[e.Index].Value
-	return v.Addr().Interface() == e.field.Addr().Interface() && equal(v, e.left)
+	return v.Addr().Interface() == e.field.Addr().Interface() && equal(v, e.Value)
 }
 
 func copyOf(v reflect.Value) reflect.Value {

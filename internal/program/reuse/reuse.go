@@ -26,6 +26,7 @@ type use struct {
 type Overwrite struct {
 	Field   string // empty if the task itself is a pointer, and is shared
 	Earlier program.Caller
+	Certain bool // otherwise the recipe may be collecting values for all its tasks
 }
 
 // Add returns the fields that a task, an action or the like shares with an earlier one, and that were overwritten since.
@@ -33,8 +34,12 @@ type Overwrite struct {
 func (t Tracker) Add(task any, caller program.Caller, runs bool) (found []Overwrite) {
 	add := func(name string, v reflect.Value) {
 		earlier, isShared := t[v.Pointer()]
-		if isShared && earlier.IsOverwritten() {
-			found = append(found, Overwrite{name, earlier.caller})
+		change := Kept
+		if isShared {
+			change = earlier.Change()
+		}
+		if change != Kept {
+			found = append(found, Overwrite{name, earlier.caller, change == Replaced || hasOnlyTexts(v.Type())})
 			delete(t, v.Pointer())
 		}
 		if runs {
@@ -57,9 +62,6 @@ func (t Tracker) Add(task any, caller program.Caller, runs bool) (found []Overwr
 	return found
 }
 
-// maxItems leaves out the lists that are costly to read for each host, such as the entries of a tree.
-const maxItems = 256
-
 // isTracked leaves out what a user's task may have to count its calls, since a run writes to that.
 func isTracked(field reflect.Value, task reflect.Type) bool {
 	if !field.CanInterface() {
@@ -67,9 +69,9 @@ func isTracked(field reflect.Value, task reflect.Type) bool {
 	}
 	switch t := field.Type(); t.Kind() {
 	case reflect.Map:
-		return t.Key().Kind() == reflect.String && hasTexts(t.Elem()) && field.Len() > 0
+		return hasOnlyTexts(t) && field.Len() > 0
 	case reflect.Slice:
-		return field.Len() > 0 && (hasTexts(t) || field.Len() <= maxItems && isOwn(task))
+		return field.Len() > 0 && (hasOnlyTexts(t) || field.Len() <= maxItems && isOwn(task))
 	case reflect.Pointer:
 		return !field.IsNil() && isOwn(task)
 	}
@@ -78,7 +80,15 @@ func isTracked(field reflect.Value, task reflect.Type) bool {
 
 func isOwn(t reflect.Type) bool { return program.IsOwn(t.PkgPath() + ".") }
 
-// hasTexts reports whether a type is a string, a secret or a list of strings.
-func hasTexts(t reflect.Type) bool {
-	return t.Kind() == reflect.String || t == reflect.TypeFor[sh.Secret]() || t.Kind() == reflect.Slice && t.Elem().Kind() == reflect.String
+// hasOnlyTexts reports whether a type is a list of strings, or a map from strings to strings, secrets or such lists.
+func hasOnlyTexts(t reflect.Type) bool {
+	switch t.Kind() {
+	case reflect.Slice:
+		return t.Elem().Kind() == reflect.String
+	case reflect.Map:
+		of := t.Elem()
+		isList := of.Kind() == reflect.Slice && hasOnlyTexts(of)
+		return t.Key().Kind() == reflect.String && (of.Kind() == reflect.String || of == reflect.TypeFor[sh.Secret]() || isList)
+	}
+	return false
 }

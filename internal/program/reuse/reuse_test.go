@@ -19,6 +19,7 @@ func TestOnlyALostValueCounts(t *testing.T) {
 		{"a", "", true},
 		{"web1", "web2", true},
 		{"web1", "web10", true},
+		{"10.0.1.1", "10.0.1.2", true},
 	} {
 		for _, firstRuns := range []bool{true, false} {
 			tracker := Tracker{}

@@ -3,6 +3,7 @@ package reuse
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -13,60 +14,122 @@ import (
 
 // Snapshot is the content of a value at one time.
 type Snapshot struct {
-	of     reflect.Value
-	read   func(reflect.Value) values
-	values values
+	of      reflect.Value
+	read    func(reflect.Value) content
+	content content
 }
 
-// values has the texts, numbers and booleans that are not zero.
-type values map[key]string
+// content has the values that are not zero, by their paths. The items of a list share one, since sorting it loses nothing.
+type content struct {
+	values map[path][]string
+	unread map[string]bool // the lists that are too long
+}
 
-// key is the path of a value. In a list, it is the value itself too, since sorting that loses nothing.
-type key struct{ path, item string }
+type path struct {
+	name string
+	kind kind
+}
+
+// kind says how values are compared.
+type kind int
+
+const (
+	text   kind = iota // by its words, since it may grow
+	item               // whole; it is in a list of strings, or is a key
+	number             // whole
+)
+
+// Change is what has become of a value.
+type Change int
+
+// From the least to the most suspicious.
+const (
+	Kept     Change = iota // it still has all that it had
+	Revised                // it has lost a number, or has also grown, as when a list is rendered again with its length
+	Replaced               // it has lost a word, and has not grown
+)
 
 // SnapshotOf takes an addressable field of a role.
 func SnapshotOf(field reflect.Value) Snapshot { return snapshotOf(field, readField) }
 
-func snapshotOf(v reflect.Value, read func(reflect.Value) values) Snapshot {
+func snapshotOf(v reflect.Value, read func(reflect.Value) content) Snapshot {
 	return Snapshot{v, read, read(v)}
 }
 
 // IsEmpty reports whether there was nothing to lose.
-func (s Snapshot) IsEmpty() bool { return len(s.values) == 0 }
+func (s Snapshot) IsEmpty() bool { return len(s.content.values) == 0 }
 
-// IsOverwritten reports whether a value has been lost since.
-func (s Snapshot) IsOverwritten() bool {
+// Change reads the value again.
+func (s Snapshot) Change() Change {
 	now := s.read(s.of)
-	for key, was := range s.values {
-		value, exists := now[key]
-		if !exists || !extends(value, was) {
+	change := Kept
+	hasGrown := false
+	for at, values := range s.content.values {
+		if slices.Equal(values, now.values[at]) || now.skips(at) {
+			continue
+		}
+		before, after := at.parts(values), at.parts(now.values[at])
+		hasGrown = hasGrown || len(after) > len(before)
+		switch {
+		case hasAll(after, before):
+		case at.kind == number:
+			change = max(change, Revised)
+		default:
+			change = Replaced
+		}
+	}
+	if hasGrown {
+		return min(change, Revised)
+	}
+	return change
+}
+
+func (c content) skips(at path) bool {
+	for list := range c.unread {
+		if strings.HasPrefix(at.name+".", list+".") {
 			return true
 		}
 	}
 	return false
 }
 
-// extends reports whether a value still has all words of an earlier one, as when a directory is added to PATH.
-func extends(now, was string) bool {
-	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
-	words := func(text string) string { return " " + strings.Join(strings.FieldsFunc(text, isSeparator), " ") + " " }
-	return was == "" || now == was || strings.Contains(now, was) && strings.Contains(words(now), words(was))
+func (at path) parts(values []string) []string {
+	if at.kind != text {
+		return values
+	}
+	return strings.FieldsFunc(strings.Join(values, " "), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
 }
 
-func readField(v reflect.Value) values {
-	r := reader{values: values{}, unexported: true}
+// hasAll counts repeats, as in an IP address.
+func hasAll(list, wanted []string) bool {
+	left := map[string]int{}
+	for _, part := range list {
+		left[part]++
+	}
+	for _, part := range wanted {
+		left[part]--
+		if left[part] < 0 {
+			return false
+		}
+	}
+	return true
+}
+
+func readField(v reflect.Value) content {
+	r := newReader()
+	r.unexported = true
 	r.read("", v)
-	return r.values
+	return r.content
 }
 
 // readTarget takes a map, a slice or a pointer. It leaves out unexported fields, in which a task may keep its own state.
-func readTarget(v reflect.Value) values {
-	r := reader{values: values{}}
+func readTarget(v reflect.Value) content {
+	r := newReader()
 	switch {
 	case v.Kind() == reflect.Map:
-		for name, value := range v.Seq2() {
-			r.values[key{path: name.String()}] = "" // it may have an empty value
-			r.read(name.String(), value)
+		for key, value := range v.Seq2() {
+			r.add(path{key.String(), item}, "key") // its value may be empty
+			r.read(key.String(), value)
 		}
 	case v.Kind() == reflect.Slice:
 		r.read("", v)
@@ -76,21 +139,26 @@ func readTarget(v reflect.Value) values {
 		r.zeros = true // as for a *bool
 		r.read("", v.Elem())
 	}
-	return r.values
+	return r.content
 }
 
 // reader reads no maps, pointers or structs with a lock, since other goroutines may be writing to those.
 type reader struct {
-	values            values
+	content
 	unexported, zeros bool // it also reads those
-	inList            bool
 	depth             int
 }
 
-// maxDepth ends the reading of a list that holds itself.
-const maxDepth = 8
+func newReader() reader {
+	return reader{content: content{map[path][]string{}, map[string]bool{}}}
+}
 
-func (r reader) read(path string, v reflect.Value) {
+const (
+	maxDepth = 8  // ends the reading of a list that holds itself
+	maxItems = 32 // of a list of anything but strings, since each host would read all entries of a tree
+)
+
+func (r reader) read(name string, v reflect.Value) {
 	if !v.IsValid() || r.depth > maxDepth {
 		return
 	}
@@ -98,63 +166,63 @@ func (r reader) read(path string, v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Map, reflect.Pointer, reflect.Func, reflect.Chan, reflect.UnsafePointer:
 	case reflect.Interface:
-		r.read(path, v.Elem())
+		r.read(name, v.Elem())
 	case reflect.Struct:
-		r.fields(path, v)
+		r.fields(name, v)
 	case reflect.Slice, reflect.Array:
-		r.items(path, v)
+		r.items(name, v)
 	case reflect.String:
-		r.add(path, v.String())
+		r.add(path{name, text}, v.String())
 	default:
-		r.number(path, v)
+		r.number(path{name, number}, v)
 	}
 }
 
-func (r reader) add(path, text string) {
-	switch {
-	case text == "":
-	case r.inList:
-		r.values[key{path, text}] = ""
-	default:
-		r.values[key{path: path}] = text
+func (r reader) add(at path, value string) {
+	if value != "" {
+		r.values[at] = append(r.values[at], value)
 	}
 }
 
 // number calls no String method, since that is the user's code.
-func (r reader) number(path string, v reflect.Value) {
+func (r reader) number(at path, v reflect.Value) {
 	switch {
 	case v.IsZero() && !r.zeros:
 	case v.CanInt():
-		r.add(path, fmt.Sprint(v.Int()))
+		r.add(at, fmt.Sprint(v.Int()))
 	case v.CanUint():
-		r.add(path, fmt.Sprint(v.Uint()))
+		r.add(at, fmt.Sprint(v.Uint()))
 	case v.CanFloat():
-		r.add(path, fmt.Sprint(v.Float()))
+		r.add(at, fmt.Sprint(v.Float()))
 	case v.Kind() == reflect.Bool:
-		r.add(path, fmt.Sprint(v.Bool()))
+		r.add(at, fmt.Sprint(v.Bool()))
 	}
 }
 
-func (r reader) fields(path string, v reflect.Value) {
+func (r reader) fields(name string, v reflect.Value) {
 	switch {
 	case v.Type() == reflect.TypeFor[sh.Secret]():
-		r.add(path, held.Reveal(v))
+		r.add(path{name, text}, held.Reveal(v))
 	case !secret.HasLock(v.Type()):
 		for f, field := range v.Fields() {
-			if f.IsExported() || f.Anonymous || r.unexported {
-				r.read(path+"."+f.Name, field)
+			if (f.IsExported() || f.Anonymous || r.unexported) && !field.IsZero() {
+				r.read(name+"."+f.Name, field)
 			}
 		}
 	}
 }
 
-func (r reader) items(path string, v reflect.Value) {
-	if v.Kind() == reflect.Slice && v.Type().Elem().Kind() == reflect.Uint8 {
-		r.add(path, string(v.Bytes()))
+func (r reader) items(name string, v reflect.Value) {
+	hasStrings := v.Type().Elem().Kind() == reflect.String
+	if !hasStrings && v.Len() > maxItems {
+		r.unread[name] = true
 		return
 	}
-	r.inList = true
 	for i := range v.Len() {
-		r.read(path, v.Index(i))
+		if hasStrings {
+			r.add(path{name, item}, v.Index(i).String())
+		} else {
+			r.read(name, v.Index(i))
+		}
 	}
 }

@@ -36,11 +36,13 @@ func (f *File) Shared() map[int]Shared {
 		s := Shared{Receiver: pointerReceiverOf(around[1]), read: map[string]bool{}, set: map[string]bool{}}
 		for _, e := range late {
 			var code ast.Node = e
+			hidesReceiver := false
 			if closure := closureOf(e, around[1]); closure != nil {
 				code = closure
+				hidesReceiver = declaredIn(closure)[receiverOf(around[1])]
 				f.findVariable(&s, closure, around)
 			}
-			if s.Receiver != "" && !declaredIn(code)[receiverOf(around[1])] {
+			if s.Receiver != "" && !hidesReceiver {
 				f.readFields(&s, code, receiverOf(around[1]), map[*ast.FuncDecl]bool{})
 			}
 		}
@@ -113,10 +115,15 @@ func (f *File) readFields(s *Shared, code ast.Node, receiver string, followed ma
 	})
 }
 
-// findVariable looks at the roles and the loops around a call, up to a function that runs later itself.
+// findVariable looks at the loops and the role around a call. A function within that role, such as the work of a
+// block, is only called once for the role's variables.
 func (f *File) findVariable(s *Shared, late *ast.FuncLit, around []ast.Node) {
-	for _, n := range slices.Backward(around) {
-		body := repeatedBody(n)
+	role := slices.IndexFunc(around, func(n ast.Node) bool { return roleBody(n) != nil })
+	for i, n := range slices.Backward(around) {
+		body := loopBody(n)
+		if i == role {
+			body = roleBody(n)
+		}
 		if body == nil {
 			continue
 		}
@@ -133,23 +140,27 @@ func (f *File) findVariable(s *Shared, late *ast.FuncLit, around []ast.Node) {
 	}
 }
 
-// repeatedBody returns that of a loop or a role, or nil.
-func repeatedBody(n ast.Node) *ast.BlockStmt {
+// loopBody returns nil for another node.
+func loopBody(n ast.Node) *ast.BlockStmt {
 	switch n := n.(type) {
 	case *ast.RangeStmt:
 		return n.Body
 	case *ast.ForStmt:
 		return n.Body
-	case *ast.FuncLit:
-		if takes(n.Type, "Host") && !takes(n.Type, "Result") {
-			return n.Body
-		}
-	case *ast.FuncDecl:
-		if takes(n.Type, "Host") && !takes(n.Type, "Result") {
-			return n.Body
-		}
 	}
 	return nil
+}
+
+// roleBody returns nil for another node.
+func roleBody(n ast.Node) *ast.BlockStmt {
+	function, _ := n.(*ast.FuncLit)
+	if d, ok := n.(*ast.FuncDecl); ok {
+		function = &ast.FuncLit{Type: d.Type, Body: d.Body}
+	}
+	if function == nil || !takes(function.Type, "Host") || takes(function.Type, "Result") {
+		return nil
+	}
+	return function.Body
 }
 
 // varyingTargets returns the variables that a statement always replaces with a value from one of some others.

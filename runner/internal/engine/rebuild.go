@@ -221,13 +221,15 @@ func (p past) checkNames(start past) error {
 // checkAdded finds a step that a recipe has added to an earlier stage once it had a result. It would never run.
 func (p past) checkAdded(start past) error {
 	type place struct{ host, line, yamlLine string }
-	ran := map[place]bool{}
+	spare := map[place]int{} // the steps that have run, less those of start so far
 	for _, s := range p.steps() {
-		ran[place{s.Host, s.Line, s.YAMLLine}] = true
+		spare[place{s.Host, s.Line, s.YAMLLine}]++
 	}
 	for _, stage := range start {
 		for _, s := range stage.steps {
-			if s.FollowsResult && !ran[place{s.Host, s.Line, s.YAMLLine}] {
+			at := place{s.Host, s.Line, s.YAMLLine}
+			spare[at]--
+			if s.FollowsResult && spare[at] < 0 {
 				return fmt.Errorf("%s: %s comes too late for stage %s, which has run; add it in a new stage", cmp.Or(s.YAMLLine, s.Line), s.Title, stage.name)
 			}
 		}
