@@ -286,6 +286,7 @@ type state struct {
 	lacking bool // a required mount helper is missing
 
 	noRecursion bool              // mount(8) ignores FLAG=recursive
+	topOnly     bool              // it takes that for FLAG
 	lacks       map[string]string // by flag, a submount that does not have it
 }
 
@@ -317,6 +318,8 @@ func (m Mount) parse(got string) (s state, err error) {
 			s.hides = true
 		case "no-recursion":
 			s.noRecursion = true
+		case "top-only":
+			s.topOnly = true
 		case "lacks":
 			flag, below, _ := strings.Cut(detail, " ")
 			s.lacks[flag] = path.Join(m.Path, below)

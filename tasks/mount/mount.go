@@ -48,10 +48,10 @@ const (
 //
 // With rbind, the flags ro, nosuid, nodev, noexec and nosymfollow do not apply to
 // the mounts below Path, and the task warns if one of those lacks them. To include
-// them, write ro=recursive, which needs util-linux 2.39 and Linux 5.12. An older
-// mount(8) ignores that option, so there it is an error unless Options also has
-// ro. If you remove it, or change rbind to bind, the mounts below Path stay as
-// they are until the next boot.
+// them, write ro=recursive, which needs Linux 5.12 and a mount(8) whose -V lists
+// fd-based-mount. Elsewhere it only applies to Path. Before util-linux 2.39 it is
+// ignored, so there it is an error unless Options also has ro. If you remove it,
+// or change rbind to bind, the mounts below Path stay as they are until the next boot.
 //
 // If /etc/fstab has different options, they are assumed to be in effect, and
 // the file system is remounted. It is unmounted first if a remount would ignore

@@ -30,7 +30,8 @@ func (m Mount) device() (path string, tagged bool) {
 //	source REAL                      the wanted source, with links resolved
 //	helper                           if a program mounts what is wanted, or
 //	lacking                          if one would have to, and is not there
-//	no-recursion                     if mount(8) would ignore a wanted FLAG=recursive
+//	no-recursion                     if mount(8) would ignore a wanted FLAG=recursive, or
+//	top-only                         if it would take that for FLAG
 //	mount TYPE SOURCE OPTIONS OPTIONS ROOT  for all that is mounted at the path
 //	real SOURCE                      the device or image that the topmost is on
 //	bound                            if that is the wanted directory

@@ -33,13 +33,15 @@ func (m Mount) recursiveFlags() []string {
 	return slices.DeleteFunc(choose(m.Options).restrictions(), func(flag string) bool { return !has(m.Options, flag+recursive) })
 }
 
-// probeRecursion prints whether mount(8) is one that silently ignores FLAG=recursive.
+// probeRecursion prints whether mount(8) silently ignores FLAG=recursive, or takes it for FLAG. To reach
+// the submounts, it needs mount_setattr(2), which its build or the kernel may lack.
 func (m Mount) probeRecursion() sh.Script {
 	if len(m.recursiveFlags()) == 0 {
 		return ""
 	}
 	return `case $(mount -V 2>/dev/null) in
-*'util-linux 2.39'* | *'util-linux 2.'[4-9][0-9]* | *'util-linux '[3-9].*) ;;
+*fd-based-mount*) case $(uname -r) in [0-4].* | 5.[0-9].* | 5.1[01].*) echo top-only ;; esac ;;
+*'util-linux 2.39'* | *'util-linux 2.'[4-9][0-9]* | *'util-linux '[3-9].*) echo top-only ;;
 *) echo no-recursion ;;
 esac
 `
@@ -86,7 +88,7 @@ func (m Mount) checkRecursion(s state) error {
 
 // reaches reports whether mount(8) sets a flag on the submounts.
 func (m Mount) reaches(s state, flag string) bool {
-	return !s.noRecursion && has(m.recursiveFlags(), flag)
+	return !s.noRecursion && !s.topOnly && has(m.recursiveFlags(), flag)
 }
 
 // differBelow is like [choice.differ] for the submounts.
@@ -104,10 +106,16 @@ func (m Mount) differBelow(s state) (was, want []string) {
 func (m Mount) warnOfSubmounts(s state) string {
 	var warnings []string
 	for _, flag := range choose(m.Options).restrictions() {
-		if s.lacks[flag] != "" && !m.reaches(s, flag) {
-			warnings = append(warnings, warning.SubmountFlags.Labelf("%[1]s is not %[2]s, because rbind sets that flag only on %[3]s; "+
-				"add %[2]s=recursive, which needs util-linux 2.39 and Linux 5.12, or use bind, with a task for each mount", s.lacks[flag], flag, m.Path))
+		if s.lacks[flag] == "" || m.reaches(s, flag) {
+			continue
 		}
+		const needs = "needs Linux 5.12 and a mount whose -V lists fd-based-mount"
+		advice := "add " + flag + recursive + ", which " + needs + ", or use bind"
+		if has(m.Options, flag+recursive) {
+			advice = flag + recursive + " " + needs + ", so upgrade the host or use bind"
+		}
+		warnings = append(warnings, warning.SubmountFlags.Labelf("%s is not %s, because rbind sets that flag only on %s; %s, with a task for each mount",
+			s.lacks[flag], flag, m.Path, advice))
 	}
 	return warning.Join(warnings...)
 }

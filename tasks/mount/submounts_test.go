@@ -59,9 +59,12 @@ func TestHiddenSubmountsGetNoWarning(t *testing.T) {
 func TestRecursiveFlagHoldsOrIsRefused(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
 		h, m := nested(t, kind, "rbind", "ro=recursive")
-		_, err := h.Plan(m)
-		if strings.Contains(fmt.Sprint(err), "ignores ro=recursive") {
+		c, err := h.Plan(m)
+		isRefused := strings.Contains(fmt.Sprint(err), "ignores ro=recursive")
+		if isRefused {
 			m.Options = append(m.Options, "ro")
+		}
+		if isRefused || c.Warning != "" {
 			apply(t, h, m)
 			wantWarning(t, h, m, "/in ner is not ro")
 			continue
@@ -95,13 +98,37 @@ func TestRecursiveFlagIsCompared(t *testing.T) {
 	}
 }
 
-func TestVersionsThatKnowRecursiveFlags(t *testing.T) {
+func TestHostsThatKnowRecursiveFlags(t *testing.T) {
 	m := Mount{Options: []string{"rbind", "ro=recursive"}}
-	for version, knows := range map[string]bool{"2.23.2": false, "2.38.1": false, "2.39": true, "2.41.5": true, "3.0": true} {
-		h := taskstest.NewHost(t, "dash", map[string]string{"mount": "echo 'mount from util-linux " + version + " (libmount)'"})
-		got := h.Run(m.probeRecursion()).Stdout
-		if (got == "") != knows {
-			t.Errorf("%s: got %q", version, got)
+	const capable = "2.41.5 (libmount 2.41.5: idmapping, fd-based-mount, statx)"
+	for _, c := range []struct{ version, kernel, want string }{
+		{"2.23.2", "3.10.0", "no-recursion"},
+		{"2.38.1", "6.1.0", "no-recursion"},
+		{"2.39", "6.8.0", "top-only"},
+		{"2.42.2 (libmount 2.42.2: btrfs, statx)", "6.8.0", "top-only"},
+		{capable, "4.19.0", "top-only"},
+		{capable, "5.4.0", "top-only"},
+		{capable, "5.11.22", "top-only"},
+		{capable, "5.12.0", ""},
+		{capable, "10.1.0", ""},
+	} {
+		h := taskstest.NewHost(t, "dash", map[string]string{"mount": "echo 'mount from util-linux " + c.version + "'", "uname": "echo " + c.kernel})
+		got := strings.TrimSpace(h.Run(m.probeRecursion()).Stdout)
+		if got != c.want {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}
+
+func TestRecursiveFlagThatCannotReachOnlyWarns(t *testing.T) {
+	for host, options := range map[string][]string{
+		"top-only":     {"rbind", "ro=recursive"},
+		"no-recursion": {"rbind", "ro", "ro=recursive"},
+	} {
+		m := Mount{Source: "/data", Path: "/srv", Options: options, State: Ephemeral}
+		c, err := m.Plan("source /data\n" + host + "\nmount ext4 /dev/a ro rw /data\nbound\nlacks ro in/\nabsent\n")
+		if err != nil || len(c.Steps) > 0 || !strings.Contains(c.Warning, "/srv/in is not ro") || strings.Contains(c.Warning, "add ro") {
+			t.Errorf("%s: got %+v and %v", host, c, err)
 		}
 	}
 }
