@@ -32,10 +32,11 @@ func (p *Play) findConflicts() {
 	}
 	var predictor secondrun.Predictor
 	undone := map[string][]program.Undone{}
+	secrets := p.secretForms()
 	for _, host := range hosts {
 		undone[host] = p.warnOfConflicts(work[host], &predictor)
 		p.warnOfIdleNotifiers(work[host], undone[host])
-		p.warnOfSecretsInUnits(work[host])
+		p.warnOfSecretsInUnits(work[host], secrets)
 	}
 	program.OutlineOf(p.Context()).SecondRun = undone
 }

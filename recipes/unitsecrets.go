@@ -10,21 +10,39 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// warnOfSecretsInUnits looks for the secrets of the play and of the work in the fields that have the tag
-// unit:"text". A stricter mode would not protect a unit, since systemctl shows its settings to every user.
-func (p *Play) warnOfSecretsInUnits(all sequence) {
-	secrets := slices.Concat(p.KnownSecrets(), p.Concealed())
+// secretForms returns the texts that would give away one of the play's secrets.
+func (p *Play) secretForms() []string {
+	return formsOf(slices.Concat(p.KnownSecrets(), p.Concealed()))
+}
+
+func formsOf(secrets []sh.Secret) (forms []string) {
+	seen := map[string]bool{} // each host conceals the same ones again
+	for _, s := range secrets {
+		text := strings.TrimSpace(s.Reveal())
+		if !seen[text] {
+			seen[text] = true
+			forms = append(forms, secret.WrittenForms(text)...)
+		}
+	}
+	return forms
+}
+
+// warnOfSecretsInUnits looks for the play's [Play.secretForms] and the work's own secrets in the fields that have the
+// tag unit:"text". A stricter mode would not protect a unit, since systemctl shows its settings to every user.
+func (p *Play) warnOfSecretsInUnits(all sequence, ofPlay []string) {
+	var own []sh.Secret
 	for _, w := range all {
 		holder, isSecretive := undelegated(w.Task).(tasks.Secretive)
 		if isSecretive {
-			secrets = append(secrets, holder.Secrets()...)
+			own = append(own, holder.Secrets()...)
 		}
 	}
-	if len(secrets) == 0 {
+	forms := slices.Concat(ofPlay, formsOf(own))
+	if len(forms) == 0 {
 		return
 	}
 	for _, w := range all {
-		field := unitFieldWith(secrets, w.Task)
+		field := unitFieldWith(forms, w.Task)
 		if field != "" {
 			p.Warn("%s", warning.SecretInUnit.Labelf("%s: %s has a secret in its %s, which every user of the host can read; "+
 				"write it with file.Secret, and have the service read that file", w.caller.Short(), w.Task, field))
@@ -33,7 +51,7 @@ func (p *Play) warnOfSecretsInUnits(all sequence) {
 }
 
 // unitFieldWith returns the name of a field that writes one of the secrets to a unit, or "".
-func unitFieldWith(secrets []sh.Secret, t tasks.Task) (name string) {
+func unitFieldWith(secrets []string, t tasks.Task) (name string) {
 	var s search
 	secret.Walk(t, func(part secret.Part) bool {
 		if part.Field.Tag.Get("unit") == "text" && unitHasAny(part.Value.String(), secrets) {
@@ -45,7 +63,7 @@ func unitFieldWith(secrets []sh.Secret, t tasks.Task) (name string) {
 }
 
 // unitHasAny also finds a secret whose "%" and "$" are doubled for systemd.
-func unitHasAny(text string, secrets []sh.Secret) bool {
+func unitHasAny(text string, secrets []string) bool {
 	both := text + "\n" + strings.NewReplacer("%%", "%", "$$", "$").Replace(text)
-	return slices.ContainsFunc(secrets, func(s sh.Secret) bool { return secret.WrittenIn(both, strings.TrimSpace(s.Reveal())) })
+	return slices.ContainsFunc(secrets, func(s string) bool { return strings.Contains(both, s) })
 }

@@ -1,6 +1,7 @@
 package recipes_test
 
 import (
+	"fmt"
 	"net/url"
 	"strings"
 	"testing"
@@ -96,5 +97,28 @@ func TestWarnsOfASecretInAUnitFromAfter(t *testing.T) {
 	got := recipes.Must(after.Branch.Expand(program.Result{Stdout: "from-the-host"})).Warnings
 	if len(got) != 1 || !strings.HasSuffix(got[0], "[secret-in-unit]") {
 		t.Errorf("got %q", got)
+	}
+}
+
+func TestSearchForSharedSecretsIsLinearInTheHosts(t *testing.T) {
+	allocations := func(count int) float64 {
+		var hosts []inventory.Host
+		for i := range count {
+			hosts = append(hosts, inventory.Host{Name: fmt.Sprint("h", i)})
+		}
+		inv := recipes.Must(inventory.New(hosts...))
+		site := recipeFunc(func(p *recipes.Play) error {
+			p.Stage("s", inv.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error {
+				h.Conceal(sh.NewSecret("a/shared+token"))
+				h.Do(timerWith("now"))
+				return nil
+			}))
+			return nil
+		})
+		return testing.AllocsPerRun(1, func() { recipes.Must(recipes.Build(inv, nil, site)) })
+	}
+	few, many := allocations(50), allocations(500)
+	if many > 15*few {
+		t.Errorf("%v allocations for 50 hosts, but %v for 500", few, many)
 	}
 }

@@ -95,7 +95,7 @@ func (s Service) checkNoSecrets(play *recipes.Play) error {
 			return fmt.Errorf("%s has %s, which is what a secret prints; pass the secret in SecretEnvironment", place, sh.Masked)
 		}
 		for value := range secrets {
-			if secret.WrittenIn(texts[place], value) {
+			if slices.ContainsFunc(secret.WrittenForms(value), func(form string) bool { return strings.Contains(texts[place], form) }) {
 				return fmt.Errorf("%s contains a secret; pass it in SecretEnvironment", place)
 			}
 		}
