@@ -26,9 +26,8 @@ type User struct {
 	// a network, MariaDB needs a netmask, as in "192.0.2.0/255.255.255.224".
 	//
 	// Each Host is a separate account, and a client gets the most specific one that matches.
-	// So if you change Host, remove the old account with a task that has Absent, or its
-	// password and privileges may still apply. The task warns of the user's other accounts, but
-	// only in the run that creates its own.
+	// If you change Host, the old account stays, and its password and privileges may still
+	// apply. Remove it with a task that has Absent.
 	Host string
 
 	// Password works with the plugins mysql_native_password and caching_sha2_password. Without
@@ -122,7 +121,6 @@ func (u User) revokesGlobal() bool {
 }
 
 // Probe prints the server's version and settings, and the account's authentication and grants.
-// If the account is missing, it prints the hosts of the user's other accounts.
 func (u User) Probe() sh.Script {
 	from := " FROM mysql.user WHERE user = " + literal(u.Name) + " AND host = " + literal(u.host())
 	// Only MariaDB reads a comment that starts with M!, and only MySQL one with 80014.
@@ -135,14 +133,8 @@ func (u User) Probe() sh.Script {
 	if u.revokesGlobal() {
 		server += "SHOW PRIVILEGES;\n"
 	}
-	// Other accounts only matter for a new one, so they do not change the output for an existing one.
-	others := ""
-	if !u.Absent {
-		others = "SELECT CONCAT('other host ', host) FROM mysql.user WHERE user = " + literal(u.Name) +
-			" AND host <> '' AND NOT EXISTS (SELECT 1" + from + ") ORDER BY host;\n"
-	}
 	// SHOW GRANTS fails for an account that does not exist.
-	return probe(server+others+
+	return probe(server+
 		"SELECT CONCAT('account ', plugin, ' ', HEX(COALESCE(authentication_string, '')))"+from+";\n"+
 		"SELECT 'retained password'"+from+" AND (0 /*!80014 OR JSON_CONTAINS_PATH(user_attributes, 'one', '$.additional_password') */);\n"+
 		"SELECT "+tlsColumns+from+";\n"+
@@ -177,7 +169,7 @@ func (u User) Plan(got string) (c tasks.Change, err error) {
 			create += " REQUIRE " + u.TLS.clause()
 		}
 		c.Differ("user", "absent", "present", u.authenticate(server, create))
-		c.Warning = warning.Join(u.noPassword(), u.otherAccounts(rows(answer, "other host ")))
+		c.Warning = u.noPassword()
 	case u.TLS != nil:
 		want := u.TLS.clause()
 		c.Differ("requires", parseTLS(strings.Join(rows(answer, "tls "), "")).clause(), want, u.script("ALTER USER "+u.account()+" REQUIRE "+want))

@@ -45,7 +45,6 @@ func TestWhatPlanReports(t *testing.T) {
 		"keeps DELETE on shop.t":           {User{Revokes: on{"shop.*": {"ALL"}}}, answer("DELETE ON `shop`.`t`")},
 		"does not get SELECT on shop.*":    {User{Grants: on{"shop.*": {"SELECT"}}, Revokes: on{"shop.*": {"ALL"}}}, answer()},
 		"[database-no-password]":           {User{Plugin: native}, answer()},
-		"of app@%, app@db;":                {User{}, ask.Answered + "version 10.11.0-MariaDB\nother host %\nother host db\n"},
 		"192.0.2.0/255.255.255.224":        {User{Host: "192.0.2.0/27"}, answer()},
 	} {
 		c.user.Name = "app"

@@ -34,7 +34,6 @@ const (
 	DatabaseEncoding       Name = "database-encoding"
 	DatabaseHost           Name = "database-host"
 	DatabaseNoPassword     Name = "database-no-password"
-	DatabaseOtherAccount   Name = "database-other-account"
 	DatabasePrivilege      Name = "database-privilege"
 	DatabaseSecondPassword Name = "database-second-password"
 	DecimalMode            Name = "decimal-mode"
@@ -135,7 +134,7 @@ const (
 // Names returns all names, sorted.
 func Names() []Name {
 	return []Name{
-		AfterVariable, AnsibleDifference, AnsibleVersion, BastionKey, BeyondPlan, BrokenInclude, BuildState, CAExpiry, ClusterOverride, CorosyncChange, DanglingLink, DatabaseEncoding, DatabaseHost, DatabaseNoPassword, DatabaseOtherAccount, DatabasePrivilege, DatabaseSecondPassword, DecimalMode,
+		AfterVariable, AnsibleDifference, AnsibleVersion, BastionKey, BeyondPlan, BrokenInclude, BuildState, CAExpiry, ClusterOverride, CorosyncChange, DanglingLink, DatabaseEncoding, DatabaseHost, DatabaseNoPassword, DatabasePrivilege, DatabaseSecondPassword, DecimalMode,
 		DefaultMode, DefaultStatsPassword, DerivedDefault, DroppedScript, DuplicateKey, ExperimentalProvider, FactCache, FailedNotifier, FailedPart, FenceRace, FencingOff, FilePermissions,
 		FirewalldClients, FirewalldConflict, ForeignLink, FormerLogin, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, HAProxySharedPort, HostRecord,
 		IdleNotifier, IgnoredGoRole, IgnoredInventory, IgnoredPlugin, IgnoredSetting, InheritedPaid, InventoryProgram, IrreversibleChange, JoinedLines,
