@@ -31,8 +31,8 @@ import (
 // empty directory keeps its mode and group if the user owns it.
 //
 // Later updates happen in place, and fail if git cannot write or remove a file. The next
-// run finishes an interrupted one; only the first checkout of a new submodule needs Force for
-// that. After a crash, git may ask you to remove its index.lock first.
+// run finishes an interrupted one; that may need Force if it stopped while adding or removing
+// a submodule. After a crash, git may ask you to remove its index.lock first.
 //
 // Unless Force is set, modified tracked files cause a [DirtyError], and so do
 // commits that were made in the directory if no branch or tag leads to them.

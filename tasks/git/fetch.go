@@ -73,7 +73,7 @@ func (c Checkout) fetch(ref, commit string) sh.Script {
 	discard, discardInSubmodules := sh.Script(""), sh.Script("")
 	if c.Force {
 		discard = "g reset -q --hard &&\n"
-		discardInSubmodules = "g submodule -q foreach --recursive 'git reset -q --hard' &&\n"
+		discardInSubmodules = "g submodule -q foreach --recursive " + sh.Word(discardInSubmodule) + " &&\n"
 	}
 	get := `get() { timeout ` + c.seconds() + ` git $safe fetch -q --no-recurse-submodules` + depth + ` ` + sh.Word(c.URL) + ` "$@" </dev/null; }
 `
@@ -102,6 +102,14 @@ strictly g submodule -q update --init --recursive`
 ` + have + ` || { echo ` + sh.Word("commit "+commit+" is not in the repository, or no longer at "+c.Version) + ` >&2; exit 1; }
 ` + c.recovery() + discard + marked(sh.Word(commit), checkout+sh.Word(commit)) + submodules
 }
+
+// discardInSubmodule discards the changes in a submodule. One without an index was stopped in its first checkout, so
+// HEAD is still the default branch, and the files of the wanted commit would count as untracked.
+const discardInSubmodule = `if [ ! -e "$(git rev-parse --git-path index)" ] && git cat-file -e "$sha1^{commit}" 2>/dev/null; then
+	git $safe checkout -q --force --detach "$sha1"
+else
+	git reset -q --hard
+fi`
 
 // retire defines "retire COMMIT", which removes the tracked files of the
 // submodules that COMMIT lacks: git checkout leaves them. Their repositories

@@ -85,3 +85,30 @@ func TestInterruptedSubmoduleIsRemoved(t *testing.T) {
 		finishes(t, h, c)
 	})
 }
+
+func TestForceFinishesTheFirstCheckoutOfASubmodule(t *testing.T) {
+	eachKind(t, func(t *testing.T, kind string) {
+		h, c := scratchOf(t, kind)
+		lib := h.Root + "/lib"
+		run(t, h.Root, "init", "-q", "lib")
+		in(t, h, lib, `echo '*.halt filter=stop' >.gitattributes && echo old | tee a b-gone m.halt >z && git add .`)
+		run(t, lib, "commit", "-qm", "pinned")
+		c.Submodules = true
+		c.Version = release(t, h, ":")
+		applied(t, h, c, 1)
+		c.Version = release(t, h, `git submodule -q add "$ROOT/lib" lib`)
+		run(t, lib, "rm", "-q", "b-gone")
+		run(t, lib, "commit", "-qm", "default branch")
+		interrupt(t, h, c, "m.halt")
+		c.Force = true
+		finishes(t, h, c)
+	})
+}
+
+func TestForceFinishesTheRemovalOfASubmodule(t *testing.T) {
+	h, c, _ := libraryUpdate(t, "dash", "git rm -q gone")
+	in(t, h, c.Path, `git fetch -q && git checkout -q `+sh.Word(c.Version)+` &&
+cd lib/gone && git read-tree -u --reset "$(git hash-object -t tree /dev/null)"`)
+	c.Force = true
+	finishes(t, h, c)
+}
