@@ -64,7 +64,7 @@ func applyFilter(name string, v any, c *call) any {
 		if own := c.plugin(name, false, f != nil); own != nil {
 			f = own
 		} else if f == nil {
-			check(unknownName(name, FilterNames()))
+			check(NoPlugin{unknownName(name, FilterNames()), name, false})
 		}
 		c.noteVolatile(name, isPureFilter)
 		given := *c

@@ -19,7 +19,7 @@ func applyTest(name string, v any, c *call) bool {
 		if own := c.plugin(name, true, f != nil); own != nil {
 			return truth(own(v, c))
 		} else if f == nil {
-			check(unknownName(name, TestNames()))
+			check(NoPlugin{unknownName(name, TestNames()), name, true})
 		}
 		c.noteVolatile(name, isPureTest)
 		result := f(plain(v), c)

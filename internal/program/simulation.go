@@ -20,8 +20,7 @@ type Simulation struct {
 
 // Unseen says what the tasks so far may have done in a real run, although no simulation shows it.
 type Unseen struct {
-	Files     bool // they may have created some on the control node
-	Variables bool // they may have defined some
+	Files bool // they may have created some on the control node
 }
 
 // Rebuild builds a play of type P again, given the results of its earlier stages as facts, by host

@@ -40,9 +40,9 @@ import (
 // constant. The call cannot be part of a read-only stage, or of [recipes.Host.RollingUpdate].
 //
 // On a simulated host, a call changes something the first time and whenever its arguments differ,
-// unless its module only reads or runs a command. World.Outputs sets its result. A missing source or
-// an error in a template file fails as in a run, unless the recipe handles the failure, an earlier task on
-// the control node may have made the file, or the template needs what only a real run has.
+// unless its module only reads or runs a command. World.Outputs sets its result. The call fails for a
+// syntax error or an unknown filter in one of the recipe's templates, and for a missing file that it names
+// literally in the recipe's directory. It does not fail for what a deployment may supply, such as a variable.
 func Call(h *recipes.Host, module, args string, values ...vars.Struct) recipes.Step {
 	_, file, line, _ := runtime.Caller(1)
 	noteCaller(h, program.CallSite())
@@ -139,6 +139,7 @@ func evaluate(h *recipes.Host, sc *scope.Scope, s *interp.Invocation, args strin
 	if err != nil {
 		return nil, err
 	}
+	s.Unevaluated = written
 	s.Args = ansible.Written(given).At(s.Place)
 	if project.ShortName(s.Action) == "template" && sc.Walk == nil {
 		s.Vars = own

@@ -44,31 +44,23 @@ func (l *lab) calls(module, args string) recipes.RoleFunc {
 }
 
 func TestSimulationFailsOnTheControlNodeAsARunDoes(t *testing.T) {
-	const (
-		missing = `{src: LAB/missing, dest: "{{ dir }}/out"}`
-		present = `{src: LAB/source, dest: "{{ dir }}/out"}`
-	)
-	for name, c := range map[string]struct{ module, args, source, want string }{
-		"copy":               {"copy", missing, "", "could not find"},
-		"template":           {"template", missing, "", "could not find"},
-		"script":             {"script", `{cmd: LAB/missing now}`, "", "could not find"},
-		"unarchive":          {"unarchive", missing, "", "could not find"},
-		"guarded unarchive":  {"unarchive", `{src: LAB/missing, dest: "{{ dir }}", creates: "{{ dir }}/out"}`, "", "could not find"},
-		"no archive":         {"unarchive", `{src: LAB/a, dest: "{{ dir }}"}`, "", "is a directory"},
-		"assemble":           {"assemble", `{src: LAB/missing, dest: "{{ dir }}/out", remote_src: false}`, "", "could not find"},
-		"synchronize":        {"synchronize", missing, "", ""}, // the words depend on whether rsync is installed
-		"uri":                {"uri", `{url: "http://127.0.0.1:1/", method: PUT, src: LAB/missing}`, "", "could not find"},
-		"syntax":             {"template", present, "\n{% if %}", "source:2"},
-		"undefined variable": {"template", present, "{{ hostvars.a.dir }} {{ wrod }}", "wrod"},
-		"missing key":        {"template", present, "{{ {'port': 80}.prot }}", "prot"},
-		"failing filter":     {"template", present, "{{ '{' | from_json }}", "from_json"},
-		"missing include":    {"template", present, "{% include 'other.j2' %}", "other.j2"},
-		"missing lookup":     {"template", present, "{{ lookup('file', 'other.txt') }}", "other.txt"},
-		"fail":               {"fail", `{msg: on purpose}`, "", "on purpose"},
+	from := func(source string) string { return `{src: ` + source + `, dest: "{{ dir }}/out"}` }
+	for name, c := range map[string]struct{ module, args, want string }{
+		"copy":            {"copy", from("missing"), "could not find"},
+		"template":        {"template", from("missing"), "could not find"},
+		"script":          {"script", `{cmd: "missing {{ dir }}"}`, "could not find"},
+		"free form":       {"script", `missing now`, "could not find"},
+		"guarded script":  {"script", `{cmd: missing, removes: "{{ dir }}/absent"}`, "could not find"},
+		"unarchive":       {"unarchive", from("missing"), "could not find"},
+		"assemble":        {"assemble", `{src: missing, dest: "{{ dir }}/out", remote_src: false}`, "could not find"},
+		"synchronize":     {"synchronize", from("missing"), ""}, // the words depend on whether rsync is installed
+		"uri":             {"uri", `{url: "http://127.0.0.1:1/", method: PUT, src: missing}`, "could not find"},
+		"missing include": {"template", from("testdata/broken/include.j2"), "other.j2"},
+		"missing lookup":  {"template", from("testdata/broken/lookup.j2"), "other.txt"},
+		"fail":            {"fail", `{msg: on purpose}`, "on purpose"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t, "a")
-			l.write("source", c.source)
 			task := "{" + c.module + ": " + c.args + "}"
 			handler := func(h *recipes.Host) error {
 				text := strings.ReplaceAll("{name: later, "+task[1:], "LAB", l.dir)
@@ -86,12 +78,9 @@ func TestSimulationFailsOnTheControlNodeAsARunDoes(t *testing.T) {
 }
 
 // converges expects a first run that makes the call with the dest /out, and a second that has no work.
-func (l *lab) converges(site recipe, outputs ...string) {
+func (l *lab) converges(site recipe) {
 	l.Helper()
 	world := l.simulated(site)
-	for _, output := range outputs {
-		world.Outputs("a", "earlier", output)
-	}
 	for _, got := range []string{world.Check(), world.Apply()} {
 		if strings.Contains(got, ", failed") || strings.Contains(got, ", rescued") || !strings.Contains(got, `"/out"`) {
 			l.Errorf("first run:\n%s", got)
@@ -102,27 +91,76 @@ func (l *lab) converges(site recipe, outputs ...string) {
 	}
 }
 
+// including returns a task that includes another from the lab's directory, whose files are then the recipe's own.
+func (l *lab) including(task string) string {
+	return "include_tasks: " + l.write("included.yml", "- "+task)
+}
+
+const renderSource = `template: {src: source, dest: /out}`
+
+func TestSimulatedTemplateIsInvalid(t *testing.T) {
+	l := newLab(t)
+	for source, want := range map[string]string{"{% if %}": "invalid template", "{{ dir | uper }}": "filter uper"} {
+		l.write("source", source)
+		got := l.simulated(onA(l.inYAML(l.including(renderSource)))).Apply()
+		if !strings.Contains(got, ", failed") || !strings.Contains(got, want) {
+			t.Errorf("%s: got:\n%s", source, got)
+		}
+	}
+}
+
+func TestSimulatedSourceMayComeFromADeployment(t *testing.T) {
+	l := newLab(t)
+	l.write("broken", "{% if %}")
+	for _, args := range []string{
+		`src: LAB/missing`,
+		`src: LAB/broken`,
+		`src: ../missing`,
+		`src: "~/hrun-test-missing"`,
+		`src: "{{ lookup('env', 'HRUN_TEST_UNSET') }}missing"`,
+		`src: "{{ artifact | default('missing') }}"`,
+		`src: "{{ ansible_default_ipv4.gateway | default('missing') }}"`,
+	} {
+		l.converges(onA(l.calls("template", "{dest: /out, "+args+"}")))
+		l.converges(onA(l.inYAML("template: {dest: /out, " + args + "}")))
+	}
+	l.converges(onA(l.inYAML(`{copy: {src: missing, dest: /out}, when: artifact is not defined}`)))
+	l.converges(onA(l.inYAML(`copy: {src: missing, dest: /out, remote_src: "{{ is_there | default(false) }}"}`)))
+	l.converges(onA(l.inYAML(`unarchive: {src: missing, dest: /out, creates: /out/app}`)))
+}
+
 const vaulted = "$ANSIBLE_VAULT;1.1;AES256\n3030\n"
 
 func TestSimulatedTemplateMayNeedWhatOnlyARunHas(t *testing.T) {
 	for name, source := range map[string]string{
-		"fact":                 "{{ ansible_hostname }}",
-		"key of a fact":        "{{ ansible_default_ipv4.gateway }}",
-		"fact of another host": "{{ hostvars.b.ansible_hostname }}",
-		"setting":              "{{ ansible_ssh_common_args }}",
-		"environment":          "{{ lookup('env', 'HRUN_TEST_UNSET') | from_json }}",
-		"command":              "{{ lookup('pipe', 'touch LAB/ran; exit 1') }}",
-		"password":             "{{ lookup('password', 'LAB/ran') }}",
-		"plugin":               "{{ 1 | not.installed.filter }}",
-		"encrypted":            vaulted,
-		"encrypted lookup":     "{{ lookup('file', 'LAB/secret') }}",
+		"fact":                  "{{ ansible_hostname }}",
+		"key of a fact":         "{{ ansible_default_ipv4.gateway }}",
+		"fact of another host":  "{{ hostvars.b.ansible_hostname }}",
+		"setting":               "{{ ansible_ssh_common_args }}",
+		"environment":           "{{ lookup('env', 'HRUN_TEST_UNSET') | from_json }}",
+		"command":               "{{ lookup('pipe', 'touch LAB/ran; exit 1') }}",
+		"password":              "{{ lookup('password', 'LAB/ran') }}",
+		"plugin":                "{{ 1 | not.installed.filter }}",
+		"encrypted":             vaulted,
+		"encrypted lookup":      "{{ lookup('file', 'LAB/secret') }}",
+		"extra variable":        "{{ release }}",
+		"group":                 "{{ groups.db }}",
+		"key":                   "{{ settings.name }}",
+		"mandatory fact":        "{{ ansible_default_ipv4.gateway | mandatory }}",
+		"arithmetic":            "{{ 100 // (ansible_default_ipv4.mtu | default(0)) }}",
+		"failing filter":        "{{ dir | from_json }}",
+		"file elsewhere":        "{{ lookup('file', '~/hrun-test-missing') }}",
+		"include elsewhere":     "{% include '/hrun-test-missing' %}",
+		"file from environment": "{{ lookup('file', lookup('env', 'HRUN_TEST_UNSET') ~ 'ca.pem') }}",
+		"file from variable":    "{{ lookup('file', certificate | default('ca.pem')) }}",
+		"file after a fact":     "{% if ansible_default_ipv4.gateway is not defined %}{% include 'other.j2' %}{% endif %}",
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t)
 			l.write("secret", vaulted)
 			l.write("source", strings.ReplaceAll(source, "LAB", l.dir))
 			l.converges(onA(l.calls("template", `{src: LAB/source, dest: /out}`)))
-			l.converges(onA(l.inYAML(`template: {src: LAB/source, dest: /out}`)))
+			l.converges(onA(l.inYAML(l.including(renderSource))))
 			if _, err := os.Stat(l.dir + "/ran"); err == nil {
 				t.Error("the lookup has run")
 			}
@@ -130,40 +168,8 @@ func TestSimulatedTemplateMayNeedWhatOnlyARunHas(t *testing.T) {
 	}
 }
 
-func TestSimulatedTemplateMayNeedAnEarlierTask(t *testing.T) {
-	const render = `template: {src: LAB/source, dest: /out}`
-	for name, c := range map[string]struct{ earlier, task, source string }{
-		"result":          {`{stat: {path: /x}, register: found}`, render, "{{ found.stat.size }}"},
-		"key of a result": {`{name: earlier, stat: {path: /x}, register: found}`, render, "{{ found.stat.size }}"},
-		"item":            {`{name: earlier, stat: {path: /x}, register: found}`, `{` + render + `, loop: ["{{ found.stat }}"]}`, "{{ item.size }}"},
-		"outer item":      {`{name: earlier, stat: {path: /x}, register: found}`, `{include_tasks: LAB/render.yml, loop: ["{{ found.stat }}"]}`, "{{ item.size }}"},
-		"facts":           {`package_facts:`, render, "{{ packages.nginx }}"},
-		"bridged module":  {`not.installed.module:`, render, "{{ its_fact }}"},
-		"skipped include": {`include_tasks: "{{ ansible_os_family }}.yml"`, render, "{{ its_variable }}"},
-		"skipped vars":    {`include_vars: "{{ ansible_os_family }}.yml"`, render, "{{ its_variable }}"},
-		"skipped fact":    {`set_fact: {name: "{{ ansible_hostname }}"}`, render, "{{ name }}"},
-		"skipped group":   {`group_by: {key: "{{ ansible_os_family }}"}`, render, "{{ groups.Debian }}"},
-		"encrypted value": {`include_vars: LAB/vars.yml`, render, "{{ token }}"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			l := newLab(t)
-			l.write("source", c.source)
-			l.write("render.yml", "- "+strings.ReplaceAll(render, "LAB", l.dir))
-			l.write("vars.yml", "token: !vault |\n  $ANSIBLE_VAULT;1.1;AES256\n  3030\n")
-			l.converges(onA(l.inYAML(c.earlier, c.task)), `{"stat": {"exists": true}}`)
-		})
-	}
-	t.Run("facts of a call", func(t *testing.T) {
-		l := newLab(t)
-		l.write("source", "{{ packages.nginx }}")
-		l.converges(func(p *recipes.Play) error {
-			return p.On("a", l.calls("package_facts", ""), l.calls("template", `{src: LAB/source, dest: /out}`))
-		})
-	})
-}
-
 func TestSimulatedSourceMayBeMadeByAnEarlierTask(t *testing.T) {
-	const args = `{src: LAB/missing, dest: /out}`
+	const args = `{src: missing, dest: /out}`
 	here := inventory.Host{Name: "localhost", Connection: inventory.Connection{Kind: inventory.Local}}
 	built := file.Content{Path: "/tmp/built", Body: "x"}
 	l := newLab(t)
@@ -214,7 +220,7 @@ func TestSimulatedSourceIsNotMadeByOtherTasks(t *testing.T) {
 	l := newLab(t)
 	here := inventory.Host{Name: "localhost", Connection: inventory.Connection{Kind: inventory.Local}}
 	world := l.simulated(func(p *recipes.Play) error {
-		err := p.On("a", l.inYAML(`command: make`, `synchronize: {src: LAB, dest: /x}`, `copy: {src: LAB/missing, dest: /out}`))
+		err := p.On("a", l.inYAML(`command: make`, `synchronize: {src: LAB, dest: /x}`, `copy: {src: missing, dest: /out}`))
 		p.Stage("later", []inventory.Host{here}, l.calls("command", "make clean"))
 		return err
 	})
@@ -224,7 +230,7 @@ func TestSimulatedSourceIsNotMadeByOtherTasks(t *testing.T) {
 }
 
 func TestSimulatedSourceMayBeMissingOnPurpose(t *testing.T) {
-	const task = `copy: {src: LAB/missing, dest: /out}`
+	const task = `copy: {src: missing, dest: /out}`
 	l := newLab(t)
 	for _, text := range []string{
 		`{` + task + `, ignore_errors: true}`,
@@ -232,10 +238,10 @@ func TestSimulatedSourceMayBeMissingOnPurpose(t *testing.T) {
 		`{` + task + `, register: sent, failed_when: "sent is failed and 'could not find' not in sent.msg"}`,
 		`{block: [{` + task + `}], rescue: [{debug: }]}`,
 		`{block: [{` + task + `, when: false}, {file: {path: /out, state: directory}}]}`,
-		`copy: {src: LAB/missing, dest: /out, remote_src: true}`,
-		`assemble: {src: LAB/missing, dest: /out}`,
+		`copy: {src: missing, dest: /out, remote_src: true}`,
+		`assemble: {src: missing, dest: /out}`,
 		`synchronize: {src: "rsync://mirror/x", dest: /out}`,
-		`{synchronize: {src: LAB/missing, dest: /out}, delegate_to: b}`,
+		`{synchronize: {src: missing, dest: /out}, delegate_to: b}`,
 	} {
 		l.converges(onA(l.inYAML(text)))
 	}

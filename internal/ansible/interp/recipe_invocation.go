@@ -22,6 +22,8 @@ type Invocation struct {
 	Place  value.Place // in the recipe
 	Dir    string      // stands for the playbook's
 
+	Unevaluated value.Node // Args as the recipe has written them
+
 	// For a module that evaluates templates itself; all may be zero.
 	Vars       value.Node
 	AboveExtra []string // those of Vars that are Go values, and so hide a variable of -e

@@ -85,7 +85,7 @@ func (c *call) simulate(action string) (module.Result, error) {
 			return nil, err
 		}
 	}
-	c.noteUnseen(action)
+	c.noteUnseen()
 	stand := c.run.StandInFor(name)
 	output := c.inRecipe.output(c.host, c.title())
 	stand.Title = c.title()
@@ -183,9 +183,7 @@ func (s *Single) faultOfCall(w *walker, step *program.Step) error {
 	switch {
 	case t.Module == "fail" && !c.mayGoOn(errors.New("it always fails")):
 		_, err = c.dispatch()
-	case c.bridges(t.Action):
-		c.unseen().Variables = true // any module may return facts
-	default:
+	case !c.bridges(t.Action):
 		err = c.localFault(m, c.arguments(&k, m, nil))
 	}
 	if err != nil {

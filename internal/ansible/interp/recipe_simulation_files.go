@@ -3,6 +3,8 @@ package interp
 import (
 	"errors"
 	"io/fs"
+	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
@@ -10,13 +12,16 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/jinja/syntax"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
 // A module reads its sources and renders its template before it asks its host anything, so a simulation
-// can run that part. A failure there counts only if a real run would have it too. Otherwise the call goes
-// on to its [StandIn].
+// can run that part. A failure there counts only if no deployment could prevent it, since a test lacks
+// the variables, the environment and the other files of a real run. Otherwise the call goes on to its [StandIn].
 
 // localFault returns why the call would fail on the control node, or nil.
 func (c *call) localFault(m module.Module, given *jinja.Dict) error {
@@ -55,19 +60,37 @@ type localFiles struct {
 	call *call
 	view *vars.View
 
-	sought      bool // the module has looked for a file
-	readSample  bool // a template has read facts or results, of which a test gives only some keys
-	readOutside bool // it has read the environment or the like, which differs in a test
+	sought  bool // the module has looked for a file
+	outside bool // one of the files is not the recipe's own
+	varies  bool // another run may ask for other files
 }
 
 func newLocalFiles(c *call) *localFiles {
-	f := &localFiles{call: c}
+	f := &localFiles{call: c, varies: !keyword.IsConstant(c.scope.keywords.When)}
 	layers := c.layers(c.scope, c.locals)
 	layers.NoVault = true
-	layers.Volatile = func() { f.readOutside = true }
+	layers.Sought = func(path string) {
+		if path != "/" && !isInAny(layers.Search, path) { // lookups ask for / to learn if they may read
+			f.outside = true
+		}
+	}
 	f.view = c.run.vars.ViewOf(c.inRecipe.frame.host, c.state, layers)
 	f.view.Observe(f.noteRead)
 	return f
+}
+
+// noteRead accounts for a variable, which a deployment may set or override.
+func (f *localFiles) noteRead(a vars.Access) {
+	if !slices.Contains([]string{"ansible_managed", "lookup", "query", "q"}, a.Name) {
+		f.varies = true
+	}
+}
+
+func isInAny(dirs []string, path string) bool {
+	return slices.ContainsFunc(dirs, func(dir string) bool {
+		below, err := filepath.Rel(paths.Abs(dir), path)
+		return err == nil && filepath.IsLocal(below)
+	})
 }
 
 // rehearse runs the module up to its first task, and returns its error if it has looked for a file.
@@ -78,8 +101,6 @@ func (f *localFiles) rehearse(m module.Module, given *jinja.Dict) error {
 		c.Host = f
 		return run(c)
 	}
-	given = withLocals(&jinja.Dict{}, given)
-	given.Delete("creates") // a new host lacks that path, so the module goes on
 	err := mistakeIn(m, given)
 	if !f.sought {
 		return nil
@@ -92,6 +113,7 @@ const maxRehearsed = 1 << 20
 
 func (f *localFiles) Find(kind, name string) (string, error) {
 	f.sought = true
+	f.varies = f.varies || !f.call.hasLiteralSource(name)
 	path, err := f.view.FindTree(kind, name)
 	if err != nil {
 		return "", err
@@ -103,6 +125,29 @@ func (f *localFiles) Find(kind, name string) (string, error) {
 	return path, nil
 }
 
+// hasLiteralSource reports whether the task spells out a name as its local source.
+func (c *call) hasLiteralSource(name string) (literal bool) {
+	written := c.task.Args
+	if c.single != nil {
+		written = []value.Node{c.single.Unevaluated}
+	}
+	for _, args := range written {
+		for _, e := range args.Pairs {
+			switch e.Key {
+			case "src":
+				literal = e.Value.Text == name
+			case "cmd", module.FreeForm:
+				literal = strings.HasPrefix(e.Value.Text, name)
+			case "remote_src":
+				if jinja.IsTemplate(e.Value.Text) {
+					return false
+				}
+			}
+		}
+	}
+	return literal
+}
+
 func (f *localFiles) Read(path string) ([]byte, bool, error) { return f.view.Read(path) }
 
 func (f *localFiles) Render(path string, options map[string]any) (string, error) {
@@ -112,46 +157,23 @@ func (f *localFiles) Render(path string, options map[string]any) (string, error)
 // Var has no settings, since those only say how a module works on its host.
 func (*localFiles) Var(string) (any, bool, error) { return nil, false, nil }
 
-func (f *localFiles) noteRead(a vars.Access) {
-	c := f.call
-	_, isSet := c.state.Set(a.Name)
-	_, isOuterItem := c.scope.locals.Lookup(a.Name)
-	if s := c.scope.single; s != nil {
-		_, fromGo := s.Vars.Locals.Lookup(a.Name)
-		isOuterItem = isOuterItem && !fromGo
-	}
-	isFact := strings.HasPrefix(a.Name, "ansible_") && a.Name != "ansible_managed"
-	if isSet || isFact || isOuterItem || a.Name == "hostvars" || a.Name == "vars" {
-		f.readSample = true
-	}
-}
-
-// isCertain reports whether an error of the module does not come from what a simulation lacks.
+// isCertain reports whether every real run would have an error of the module.
 func (f *localFiles) isCertain(err error) bool {
 	c := f.call
-	undefined, isUndefined := errors.AsType[jinja.Undefined](err)
 	switch {
-	case isUnknown(c.inRecipe.missingPluginAsUnknown(err)):
+	case f.outside || isUnknown(c.inRecipe.missingPluginAsUnknown(err)):
 		return false
 	case errors.Is(err, fs.ErrNotExist):
-		return !c.unseen().Files
-	case !isUndefined:
-		return !f.readOutside
-	case c.unseen().Variables || strings.HasPrefix(undefined.Variable(), "ansible_"):
-		return false
-	case undefined.Variable() != "":
-		return true
+		readEnvironment := f.view.Marks()&vars.Varies != 0
+		return !f.varies && !readEnvironment && !c.unseen().Files
 	}
-	if c.task.Loop != nil {
-		_, _ = itemsOf(c.task, f.view) // only to see what the item is made of
-	}
-	return !f.readSample && !f.readOutside
+	return errors.As(err, new(*syntax.Error)) || errors.As(err, new(jinja.NoPlugin))
 }
 
 func (w *walker) unseen() *program.Unseen { return program.BuildOf(w.ctx).Simulation.Unseen }
 
 // noteUnseen accounts for a module that does not really run.
-func (c *call) noteUnseen(action string) {
+func (c *call) noteUnseen() {
 	if c.ahead != nil {
 		return
 	}
@@ -159,22 +181,15 @@ func (c *call) noteUnseen(action string) {
 	if err != nil || to.Host.Connection.Kind == inventory.Local {
 		c.unseen().Files = true
 	}
-	if c.bridges(action) { // any module may return facts
-		c.unseen().Variables = true
-	}
 }
 
 // noteUnseenOfSkipped accounts for a call that only the simulation skips.
 func (c *call) noteUnseenOfSkipped() {
 	name := project.ShortName(c.task.Action)
-	switch a := c.run.actions[name]; {
-	case c.controlsFlow():
-		*c.unseen() = program.Unseen{Files: true, Variables: true}
-	case a.addsHosts:
-		c.unseen().Variables = true
-	case c.run.modules[name].WritesLocally:
+	switch {
+	case c.controlsFlow() || c.run.modules[name].WritesLocally:
 		c.unseen().Files = true
-	case a.run == nil:
-		c.noteUnseen(c.task.Action)
+	case c.run.actions[name].run == nil:
+		c.noteUnseen()
 	}
 }
