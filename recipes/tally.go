@@ -3,9 +3,10 @@ package recipes
 import (
 	"cmp"
 
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/buildstate"
-	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/internal/program/reuse"
 )
 
 // tally implements [program.Outline.Tally].
@@ -17,7 +18,8 @@ func (p *Play) tally() buildstate.Tally {
 			for _, hd := range h.Handlers {
 				d := h.declarationOf(hd)
 				if l := t.count(h, cmp.Or(d.inYAML, d.caller)); l != nil {
-					l.Add(hd.marker().String(), stepid.Of(hd.Name, hd.Action))
+					l.Title = cmp.Or(l.Title, hd.marker().String())
+					l.Texts = append(append(l.Texts, hd.Name), reuse.Texts(hd.Action)...)
 				}
 			}
 		}
@@ -41,16 +43,40 @@ type tallying struct {
 // addWork leaves out what only follows from the order of the work, and what only prints.
 func (t *tallying) addWork(h *Host, work []Work) {
 	for _, w := range work {
+		_, prints := w.Task.(Message)
 		switch {
 		case w.parts != nil:
 			t.addWork(h, w.parts[:])
-		case isTask(w) && !w.debug && !w.repeat:
-			if l := t.count(h, cmp.Or(w.inYAML, w.caller)); l != nil {
-				l.BuiltIn = l.BuiltIn || w.isBuiltIn()
-				l.Add(w.title(), w.content())
-			}
+		case w.branch != nil || isTask(w) && !prints && !w.repeat:
+			t.addStep(h, w)
 		}
 	}
+}
+
+func (t *tallying) addStep(h *Host, w Work) {
+	l := t.count(h, cmp.Or(w.inYAML, w.caller))
+	if l == nil {
+		return
+	}
+	task := undelegated(w.Task)
+	if l.Title == "" {
+		l.Title = task.String()
+		l.BuiltIn = w.isBuiltIn()
+		l.Kind = Work{Task: task}.kind
+	}
+	l.Texts = append(append(l.Texts, task.String()), reuse.Texts(dataOf(task))...)
+}
+
+// kind implements [buildstate.Line.Kind].
+func (w Work) kind() buildstate.Kind {
+	e := w.effects()
+	switch {
+	case settledPlan(w.Task).Always:
+		return buildstate.Script
+	case len(e.Alters) > 0 && effect.Altering(e, false) == effect.Declared:
+		return buildstate.File
+	}
+	return buildstate.Other
 }
 
 // count notes a step, and returns its line if that needs the content.

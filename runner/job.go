@@ -346,8 +346,8 @@ func (j *Job) build(ctx context.Context, known recipes.Facts) (*recipes.Play, er
 	if err != nil {
 		return nil, err
 	}
-	for _, text := range j.state.warnings {
-		j.play.Warn("%s", text)
+	if j.state.warning != "" {
+		j.play.Warn("%s", j.state.warning)
 	}
 	return j.play, nil
 }

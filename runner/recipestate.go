@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strings"
@@ -18,12 +19,11 @@ type recipeState struct {
 	first           buildstate.Tally
 	before, between buildstate.Sizes
 
-	// mayBeEdited says that the program has had control since the first build, so it may have removed work on purpose.
-	mayBeEdited bool
+	mayBeEdited bool // see [buildstate.Comparison]
 
 	// These hold for all later builds.
-	warnings []string
-	err      error
+	warning string
+	err     error
 }
 
 func (s *recipeState) start(rs []recipes.Recipe) {
@@ -61,26 +61,24 @@ func (j *Job) compareFields(first, second buildstate.Tally) {
 	}
 	hasUnseenWork := len(j.play.Needs()) > 0 || program.OutlineOf(j.play.Context()).Hides()
 	if hasUnseenWork || !buildstate.Same(first, second) {
-		s.warnings = append(s.warnings, warning.BuildState.Labelf("each call of Build adds to the recipe's field %s, so tasks may get other values than after one call; %s",
-			strings.Join(growing, " and "), buildstate.Hint))
+		s.warning = warning.BuildState.Labelf("each call of Build adds to the recipe's field %s, so tasks may get other values than after one call; %s",
+			strings.Join(growing, " and "), buildstate.Hint)
 	}
 }
 
 func (j *Job) compareWork(ctx context.Context, first, second buildstate.Tally) error {
-	difference, found := buildstate.Compare(first, second)
-	if !found {
-		return nil
-	}
-	lasts, err := difference.Lasts(first, second, func() (buildstate.Tally, error) {
+	s := &j.state
+	build := func() (buildstate.Tally, error) {
 		_, err := j.buildOnce(ctx, nil)
-		return j.tally(), err
-	})
-	switch s := &j.state; {
-	case !lasts:
-	case !difference.Repeats && s.mayBeEdited:
-		s.warnings = append(s.warnings, warning.BuildState.Label(difference.String()))
+		return j.tally(), cmp.Or(err, ctx.Err())
+	}
+	found, err := buildstate.Comparison{First: first, Second: second, MayBeEdited: s.mayBeEdited, Build: build}.Difference()
+	switch {
+	case found == nil:
+	case found.Certain:
+		s.err = errors.New(j.request.mask.Text(found.String())) // the engine gets no play, and so lacks its secrets
 	default:
-		s.err = errors.New(difference.String())
+		s.warning = warning.BuildState.Label(found.String()) // it says more than that of a field
 	}
 	return err
 }

@@ -8,15 +8,19 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/facts"
+	"github.com/hrun-dev/hrun/recipes/recipestest"
 	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // stateful is a recipe whose role may keep state in it.
 type stateful struct {
 	role  func(*stateful, *recipes.Host)
+	dir   string
 	peers []string
 	seen  map[string]bool
 	input io.Reader
@@ -31,82 +35,102 @@ func (r *stateful) Build(p *recipes.Play) error {
 	}))
 }
 
-func newStateful(role func(*stateful, *recipes.Host)) *stateful {
-	return &stateful{role: role, seen: map[string]bool{}, input: strings.NewReader("token")}
+// newStateful also returns a client for the hosts a and b.
+func newStateful(t *testing.T, role func(*stateful, *recipes.Host)) (*stateful, *runner.Client) {
+	dir := t.TempDir()
+	inv := recipestest.Inventory(t, fmt.Sprintf("a ansible_connection=local hrun_state=%s/a\nb ansible_connection=local hrun_state=%[1]s/b\n", dir))
+	return &stateful{role: role, dir: dir, seen: map[string]bool{}, input: strings.NewReader("token")}, runner.New(inv, runner.Options{})
+}
+
+// isFirst reports whether this is the host's first build.
+func (r *stateful) isFirst(h *recipes.Host) bool {
+	seen := r.seen[h.Name]
+	r.seen[h.Name] = true
+	return !seen
 }
 
 func (r *stateful) onlyOnce(h *recipes.Host) {
-	if !r.seen[h.Name] {
-		h.Do(recipes.Message{Name: "base"})
+	if r.isFirst(h) {
+		h.Do(command.Run{Name: "base", Script: "true"})
 	}
-	r.seen[h.Name] = true
 }
 
-func clientOfOneHost(t *testing.T) *runner.Client {
-	inv, err := inventory.New(inventory.Host{Name: "a", Connection: inventory.Connection{Kind: inventory.Local, State: filepath.Join(t.TempDir(), "state")}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return runner.New(inv, runner.Options{})
+func (r *stateful) write(h *recipes.Host, value any) {
+	h.Task(file.Content{Path: filepath.Join(r.dir, h.Name+".conf"), Body: fmt.Sprint(value)})
 }
 
 func TestBuildThatDependsOnItsEarlierCalls(t *testing.T) {
 	t.Parallel()
-	const missing, repeated, growing = "is missing or incomplete", "gets more of the same", "adds to the recipe's field "
-	show := func(h *recipes.Host, value any) { h.Task(recipes.Message{Name: "show", Text: fmt.Sprint(value)}) }
+	const missing, grows, field = "is missing or incomplete", "gets more tasks or values", "adds to the recipe's field "
 	for name, c := range map[string]struct {
 		role         func(*stateful, *recipes.Host)
 		err, warning string
 	}{
-		"a list that grows": {err: repeated, role: func(r *stateful, h *recipes.Host) {
+		"a list in a file": {err: grows, role: func(r *stateful, h *recipes.Host) {
 			r.peers = append(r.peers, h.Name)
-			show(h, r.peers)
+			r.write(h, r.peers)
 		}},
-		"a task for each item of that": {err: repeated, role: func(r *stateful, h *recipes.Host) {
+		"a script for each item": {err: grows, role: func(r *stateful, h *recipes.Host) {
 			r.peers = append(r.peers, h.Name)
-			for _, peer := range r.peers {
-				show(h, peer)
+			for i := range r.peers {
+				h.Task(command.Run{Name: fmt.Sprint("join ", i), Script: "true"})
 			}
 		}},
-		"a set of the hosts so far": {err: ": base " + missing, role: (*stateful).onlyOnce},
+		"a list in a script": {warning: grows, role: func(r *stateful, h *recipes.Host) {
+			r.peers = append(r.peers, h.Name)
+			h.Task(command.Run{Name: "join", Script: sh.Script("true " + strings.Join(r.peers, " "))})
+		}},
+		"a set of the hosts so far": {err: "such as command base, " + missing, role: (*stateful).onlyOnce},
+		"a secret in the name": {err: "command log in with (secret), " + missing, role: func(r *stateful, h *recipes.Host) {
+			h.Conceal(sh.NewSecret("hunter2hunter2"))
+			if r.isFirst(h) {
+				h.Do(command.Run{Name: "log in with hunter2hunter2", Script: "true"})
+			}
+		}},
+		"other work instead": {warning: missing, role: func(r *stateful, h *recipes.Host) {
+			if r.isFirst(h) {
+				h.Do(command.Run{Name: "init", Script: "true"})
+			} else {
+				h.Do(command.Run{Name: "join", Script: "true"})
+			}
+		}},
 		"a reader": {err: missing, role: func(r *stateful, h *recipes.Host) {
-			show(h, string(recipes.Must(io.ReadAll(r.input))))
+			r.write(h, string(recipes.Must(io.ReadAll(r.input))))
 		}},
 		"a fact that is asked for once": {err: missing, role: func(r *stateful, h *recipes.Host) {
-			if !r.seen[h.Name] {
+			if r.isFirst(h) {
 				facts.Architecture().Of(h)
 			}
-			r.seen[h.Name] = true
 		}},
-		"a list for a task that needs a fact": {warning: growing + "peers", role: func(r *stateful, h *recipes.Host) {
+		"a list for a task that needs a fact": {warning: field + "peers", role: func(r *stateful, h *recipes.Host) {
 			r.peers = append(r.peers, h.Name)
 			if _, known := facts.Architecture().Of(h); known {
-				show(h, r.peers)
+				r.write(h, r.peers)
 			}
 		}},
-		"a counter": {warning: growing + "calls", role: func(r *stateful, h *recipes.Host) {
+		"a counter": {warning: field + "calls", role: func(r *stateful, h *recipes.Host) {
 			r.calls++
-			show(h, r.calls)
+			r.write(h, r.calls)
 		}},
 		"a counter that no task uses": {role: func(r *stateful, _ *recipes.Host) { r.calls++ }},
 		"a list that is reset": {role: func(r *stateful, h *recipes.Host) {
 			r.peers = append(r.peers[:0], h.Name)
-			show(h, r.peers)
+			r.write(h, r.peers)
 		}},
-		"the time": {role: func(_ *stateful, h *recipes.Host) { show(h, time.Now().UnixNano()) }},
+		"the time": {role: func(r *stateful, h *recipes.Host) { r.write(h, time.Now().UnixNano()) }},
 		"a word that comes and goes": {role: func(r *stateful, h *recipes.Host) {
-			r.seen["odd"] = !r.seen["odd"]
-			show(h, map[bool]string{true: "web 2", false: "web"}[r.seen["odd"]])
+			r.seen[h.Name] = !r.seen[h.Name]
+			r.write(h, map[bool]string{true: "web 2", false: "web"}[r.seen[h.Name]])
 		}},
-		"work that moves to another line": {role: func(r *stateful, h *recipes.Host) {
-			if r.seen[h.Name] {
-				h.Do(recipes.Message{Name: "base"})
+		"a message of the first build": {role: func(r *stateful, h *recipes.Host) {
+			if r.isFirst(h) {
+				h.Do(recipes.Message{Name: "new key"})
 			}
-			r.onlyOnce(h)
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			result, err := clientOfOneHost(t).Apply(t.Context(), newStateful(c.role))
+			r, client := newStateful(t, c.role)
+			result, err := client.Apply(t.Context(), r)
 			if (err != nil) != (c.err != "") || err != nil && !strings.Contains(err.Error(), c.err) {
 				t.Fatalf("error %v, want %q", err, c.err)
 			}
@@ -121,10 +145,11 @@ func TestBuildThatDependsOnItsEarlierCalls(t *testing.T) {
 // The program may have edited the recipe after Prepare.
 func TestWorkThatAPreparedJobLosesIsAWarningInEachRun(t *testing.T) {
 	t.Parallel()
-	job := recipes.Must(clientOfOneHost(t).Prepare(t.Context(), newStateful((*stateful).onlyOnce)))
+	r, client := newStateful(t, (*stateful).onlyOnce)
+	job := recipes.Must(client.Prepare(t.Context(), r))
 	for range 2 {
 		result := recipes.Must(job.Apply(t.Context()))
-		if warnings := strings.Join(result.Warnings, "\n"); !strings.Contains(warnings, "base is missing") {
+		if warnings := strings.Join(result.Warnings, "\n"); !strings.Contains(warnings, "command base, is missing") {
 			t.Errorf("warnings: %q", warnings)
 		}
 	}

@@ -23,93 +23,24 @@ type Line struct {
 	BuiltIn bool
 	Steps   int // on all hosts
 
-	// Content is that of the steps of its first host. The others are left out, since they would slow down every run.
-	Content stepid.Content
-	Host    string
+	// Texts has the values in the steps of its first host. The others are left out, since they would slow down every run.
+	Texts []string
+	Host  string
+
+	Kind func() Kind // of its first task; may be nil
 }
 
-// Add takes a step of the line's first host.
-func (l *Line) Add(title string, content stepid.Content) {
-	l.Title = cmp.Or(l.Title, title)
-	l.Content.Texts = append(l.Content.Texts, content.Texts...)
-}
+// Kind says what a repetition does to a host.
+type Kind int
+
+// The kinds.
+const (
+	Other  Kind = iota // it may be harmless, as for a list of packages
+	File               // a repeated value is in the file
+	Script             // a repeated step runs twice
+)
 
 func (l Line) key() string { return cmp.Or(l.Place, l.Title) }
-
-// Difference is a line that has other work in a later build.
-type Difference struct {
-	Line
-	Repeats bool // otherwise work is missing
-}
-
-// String describes it, with a hint.
-func (d Difference) String() string {
-	what := "is missing or incomplete when Build is called again, so an earlier call seems to have used it up"
-	if d.Repeats {
-		what = "gets more of the same with each call of Build"
-	}
-	text := fmt.Sprintf("%s %s; %s", d.Title, what, Hint)
-	if d.BuiltIn || d.Place == "" {
-		return text
-	}
-	return d.Place + ": " + text
-}
-
-// Hint says how to fix such a recipe.
-const Hint = "Build runs several times, so keep its state in local variables"
-
-// Compare returns the first line whose work is repeated in the later build, or else the first that lacks some.
-func Compare(earlier, later Tally) (Difference, bool) {
-	for _, l := range earlier {
-		if now := later.find(l); repeats(l, now) {
-			return Difference{l, true}, true
-		}
-	}
-	gains := func(l Line) bool { return l.Steps > earlier.find(l).Steps }
-	if slices.ContainsFunc(later, gains) { // the work may have moved there
-		return Difference{}, false
-	}
-	for _, l := range earlier {
-		if now := later.find(l); !l.BuiltIn && lacks(l, now) {
-			return Difference{l, false}, true
-		}
-	}
-	return Difference{}, false
-}
-
-// Same reports whether two builds have the same lines, with the same words.
-func Same(a, b Tally) bool {
-	differs := func(l Line) bool {
-		other := b.find(l)
-		gained, lost := changedWords(l, other)
-		return l.Steps != other.Steps || len(gained)+len(lost) > 0
-	}
-	return len(a) == len(b) && !slices.ContainsFunc(a, differs)
-}
-
-// Lasts reports whether more builds show the difference too, and so whether it comes from state. The order of a
-// map may also drop or repeat a word, but not each time.
-func (d Difference) Lasts(first, second Tally, build func() (Tally, error)) (bool, error) {
-	tries := 40 // a map of two keys has its other order once in eight loops
-	if d.Repeats {
-		first = second
-		tries = 2 // a list may double each time
-	}
-	for range tries {
-		next, err := build()
-		if err != nil {
-			return false, err
-		}
-		then, now := first.find(d.Line), next.find(d.Line)
-		if d.Repeats && !repeats(then, now) || !d.Repeats && !lacks(then, now) {
-			return false, nil
-		}
-		if d.Repeats {
-			first = next
-		}
-	}
-	return true, nil
-}
 
 // find returns the zero value if the build has no such line.
 func (t Tally) find(l Line) Line {
@@ -120,31 +51,144 @@ func (t Tally) find(l Line) Line {
 	return t[i]
 }
 
-// repeats reports whether a line has more words than before, but no new ones.
-func repeats(then, now Line) bool {
-	gained, lost := changedWords(then, now)
-	if len(gained) == 0 || len(lost) > 0 {
-		return false
-	}
-	had := then.Content.ChangedWords(stepid.Content{})
-	return !slices.ContainsFunc(gained, func(word string) bool { return had[word] == 0 })
+// Same reports whether two builds have the same lines, with the same words.
+func Same(a, b Tally) bool {
+	return len(a) == len(b) && !slices.ContainsFunc(a, func(l Line) bool { return !changeOf(l, b.find(l)).isNone() })
 }
 
-func lacks(then, now Line) bool {
-	gained, lost := changedWords(then, now)
-	return now.Steps < then.Steps || len(lost) > 0 && len(gained) == 0
+// Difference is a line whose work depends on earlier builds.
+type Difference struct {
+	Line
+	Grows   bool // otherwise work is missing
+	Certain bool // the hosts would get a wrong result
 }
 
-func changedWords(then, now Line) (gained, lost []string) {
-	if then.Host != now.Host || slices.Equal(then.Content.Texts, now.Content.Texts) {
-		return nil, nil
+// String describes it, with a hint.
+func (d Difference) String() string {
+	what := "is missing or incomplete after the first call of Build"
+	if d.Grows {
+		what = "gets more tasks or values with each call of Build"
 	}
-	for word, change := range now.Content.ChangedWords(then.Content) {
-		if change > 0 {
-			gained = append(gained, word)
-		} else if change < 0 {
-			lost = append(lost, word)
+	if d.BuiltIn || d.Place == "" {
+		return fmt.Sprintf("%s %s; %s", d.Title, what, Hint)
+	}
+	return fmt.Sprintf("%s: the work of this line, such as %s, %s; %s", d.Place, d.Title, what, Hint)
+}
+
+// Hint says how to fix such a recipe.
+const Hint = "Build runs several times, so keep its state in local variables"
+
+// Comparison has the first two builds of a job.
+type Comparison struct {
+	First, Second Tally
+
+	// MayBeEdited says that the program has had control in between, so it may have removed work on purpose.
+	MayBeEdited bool
+
+	Build func() (Tally, error) // makes one more
+}
+
+// Difference returns the first that more builds confirm, or nil. It only builds if it suspects one.
+func (c Comparison) Difference() (*Difference, error) {
+	for _, l := range c.First {
+		if changeOf(l, c.Second.find(l)).onlyGains() {
+			found, err := c.confirmGrowth(c.Second.find(l))
+			if found != nil || err != nil {
+				return found, err
+			}
+			break
 		}
 	}
-	return gained, lost
+	for _, l := range c.First {
+		if !l.BuiltIn && changeOf(l, c.Second.find(l)).isLoss() {
+			return c.confirmLoss(l)
+		}
+	}
+	return nil, nil
+}
+
+// confirmGrowth builds only a few times, since a list may double each time.
+func (c Comparison) confirmGrowth(l Line) (*Difference, error) {
+	var last change
+	for range 3 {
+		next, err := c.Build()
+		if err != nil {
+			return nil, err
+		}
+		last = changeOf(l, next.find(l))
+		if !last.onlyGains() {
+			return nil, nil
+		}
+		l = next.find(l)
+	}
+	kind := Other
+	if l.Kind != nil {
+		kind = l.Kind()
+	}
+	runsTwice := kind == Script && last.steps > 0
+	repeatsInFile := kind == File && last.steps == 0 && !last.hasNewWords
+	return &Difference{Line: l, Grows: true, Certain: runsTwice || repeatsInFile}, nil
+}
+
+// confirmLoss expects all later builds to be like the second.
+func (c Comparison) confirmLoss(l Line) (*Difference, error) {
+	tries := 100 // a map of two keys keeps its usual order for that long once in 600,000 times
+	if c.MayBeEdited {
+		tries = 2
+	}
+	for range tries {
+		next, err := c.Build()
+		if err != nil || !changeOf(c.Second.find(l), next.find(l)).isNone() {
+			return nil, err
+		}
+	}
+	mayHaveMoved := slices.ContainsFunc(c.Second, func(other Line) bool { return other.Steps > c.First.find(other).Steps })
+	return &Difference{Line: l, Certain: !c.MayBeEdited && !mayHaveMoved}, nil
+}
+
+// change is how a line differs in a later build.
+type change struct {
+	steps                  int
+	gainsWords, losesWords bool
+	hasNewWords            bool // that it did not have at all
+}
+
+func (c change) isNone() bool { return c == change{} }
+func (c change) isLoss() bool { return c.steps < 0 || c.steps == 0 && c.losesWords && !c.gainsWords }
+func (c change) onlyGains() bool {
+	return c.steps >= 0 && !c.losesWords && (c.steps > 0 || c.gainsWords)
+}
+
+func changeOf(then, now Line) change {
+	c := change{steps: now.Steps - then.Steps}
+	if then.Host != now.Host {
+		return c
+	}
+	before, after := withoutCommon(then.Texts, now.Texts)
+	had := before.ChangedWords(stepid.Content{})
+	for word, n := range after.ChangedWords(before) {
+		c.gainsWords = c.gainsWords || n > 0
+		c.losesWords = c.losesWords || n < 0
+		c.hasNewWords = c.hasNewWords || n > 0 && had[word] == 0
+	}
+	return c
+}
+
+// withoutCommon saves splitting the files of a loop whose order has changed.
+func withoutCommon(a, b []string) (restOfA, restOfB stepid.Content) {
+	if slices.Equal(a, b) {
+		return restOfA, restOfB
+	}
+	counts := map[string]int{}
+	for _, text := range a {
+		counts[text]++
+	}
+	for _, text := range b {
+		counts[text]--
+	}
+	for text, n := range counts {
+		restOfA.Texts = append(restOfA.Texts, slices.Repeat([]string{text}, max(n, 0))...)
+		restOfB.Texts = append(restOfB.Texts, slices.Repeat([]string{text}, max(-n, 0))...)
+	}
+	return restOfA, restOfB
 }

@@ -37,6 +37,9 @@ type sizer struct {
 }
 
 func (s sizer) read(v reflect.Value, pkg string) {
+	if v.Kind() == reflect.Interface {
+		v = v.Elem()
+	}
 	if v.Kind() == reflect.Pointer && !v.IsNil() && !s.followed[v.Pointer()] {
 		s.followed[v.Pointer()] = true
 		v = v.Elem()

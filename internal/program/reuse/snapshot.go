@@ -56,6 +56,20 @@ func snapshotOf(v reflect.Value, read func(reflect.Value) content) Snapshot {
 	return Snapshot{v, read, read(v)}
 }
 
+// Texts returns the texts and numbers in a task, in no order. It follows no pointer within it, and leaves out maps and
+// long lists, so it is cheap and safe for any task.
+func Texts(task any) (all []string) {
+	v := reflect.ValueOf(task)
+	read := readField
+	if v.Kind() == reflect.Pointer {
+		read = readTarget
+	}
+	for _, values := range read(v).values {
+		all = append(all, values...)
+	}
+	return all
+}
+
 // IsEmpty reports whether there was nothing to lose.
 func (s Snapshot) IsEmpty() bool { return len(s.content.values) == 0 }
 
