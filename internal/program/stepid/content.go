@@ -59,6 +59,25 @@ func SumOfSet(texts []string) string { return Sum(slices.Sorted(slices.Values(te
 type reader struct {
 	Content
 	within []uintptr // the pointers and maps around the value, which may hold itself
+
+	follows int
+	seen    map[uintptr]bool // see [reader.isKnown]
+}
+
+// isKnown reports whether a pointer or a map need not be read again. Values that all refer to each other have
+// too many paths to read, so after many follows, each is read only once more.
+func (r *reader) isKnown(address uintptr) bool {
+	const many = 100_000
+	r.follows++
+	if r.follows <= many {
+		return false
+	}
+	if r.seen == nil {
+		r.seen = map[uintptr]bool{}
+	}
+	known := r.seen[address]
+	r.seen[address] = true
+	return known
 }
 
 func (r *reader) read(v reflect.Value) {
@@ -88,7 +107,7 @@ func (r *reader) read(v reflect.Value) {
 }
 
 func (r *reader) follow(v reflect.Value) {
-	if v.IsNil() || slices.Contains(r.within, v.Pointer()) {
+	if v.IsNil() || slices.Contains(r.within, v.Pointer()) || r.isKnown(v.Pointer()) {
 		return
 	}
 	r.within = append(r.within, v.Pointer())
