@@ -122,6 +122,16 @@ func TestBuildThatDependsOnItsEarlierCalls(t *testing.T) {
 			r.seen[h.Name] = !r.seen[h.Name]
 			r.write(h, map[bool]string{true: "web 2", false: "web"}[r.seen[h.Name]])
 		}},
+		"a task that two lines add in any order": {role: func(r *stateful, h *recipes.Host) {
+			r.seen[h.Name] = !r.seen[h.Name]
+			for _, isWeb := range []bool{r.seen[h.Name], !r.seen[h.Name]} {
+				if isWeb {
+					h.Do(file.Directory{Path: filepath.Join(r.dir, h.Name+"-web")}, file.Directory{Path: filepath.Join(r.dir, h.Name+"-logs")})
+				} else {
+					h.Do(file.Directory{Path: filepath.Join(r.dir, h.Name+"-db")}, file.Directory{Path: filepath.Join(r.dir, h.Name+"-logs")})
+				}
+			}
+		}},
 		"a message of the first build": {role: func(r *stateful, h *recipes.Host) {
 			if r.isFirst(h) {
 				h.Do(recipes.Message{Name: "new key"})

@@ -88,23 +88,44 @@ type Comparison struct {
 	Build func() (Tally, error) // makes one more
 }
 
-// Difference returns the first that more builds confirm, or nil. It only builds if it suspects one.
+// Difference returns the worst, or nil. It only builds to confirm one that may do harm, since each build adds more.
 func (c Comparison) Difference() (*Difference, error) {
+	var grown, harmful, lost []Line
 	for _, l := range c.First {
-		if changeOf(l, c.Second.find(l)).onlyGains() {
-			found, err := c.confirmGrowth(c.Second.find(l))
-			if found != nil || err != nil {
-				return found, err
-			}
-			break
+		now := c.Second.find(l)
+		switch change := changeOf(l, now); {
+		case change.isLoss():
+			lost = append(lost, l)
+		case change.onlyGains() && now.minds(change):
+			harmful = append(harmful, now)
+		case change.onlyGains():
+			grown = append(grown, now)
 		}
 	}
-	for _, l := range c.First {
-		if !l.BuiltIn && changeOf(l, c.Second.find(l)).isLoss() {
-			return c.confirmLoss(l)
+	if len(harmful) > 0 {
+		found, err := c.confirmGrowth(harmful[0])
+		if found != nil || err != nil {
+			return found, err
 		}
 	}
-	return nil, nil
+	if i := slices.IndexFunc(lost, func(l Line) bool { return !l.BuiltIn }); i >= 0 {
+		return c.confirmLoss(lost[i])
+	}
+	if len(grown) == 0 || len(lost) > 0 || c.MayBeEdited { // in another order, a line may get a task that two have added
+		return nil, nil
+	}
+	return &Difference{Line: grown[0], Grows: true}, nil
+}
+
+// minds reports whether a gain, if it repeats the line's work, gives a host a wrong result.
+func (l Line) minds(gain change) bool {
+	if l.Kind == nil {
+		return false
+	}
+	if gain.steps > 0 {
+		return l.Kind() == Script
+	}
+	return l.Kind() == File
 }
 
 // confirmGrowth builds only a few times, since a list may double each time.
@@ -121,13 +142,7 @@ func (c Comparison) confirmGrowth(l Line) (*Difference, error) {
 		}
 		l = next.find(l)
 	}
-	kind := Other
-	if l.Kind != nil {
-		kind = l.Kind()
-	}
-	runsTwice := kind == Script && last.steps > 0
-	repeatsInFile := kind == File && last.steps == 0 && !last.hasNewWords
-	return &Difference{Line: l, Grows: true, Certain: runsTwice || repeatsInFile}, nil
+	return &Difference{Line: l, Grows: true, Certain: last.steps > 0 || !last.hasNewWords}, nil
 }
 
 // confirmLoss expects all later builds to be like the second.
