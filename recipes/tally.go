@@ -24,14 +24,13 @@ func (p *Play) tally() buildstate.Tally {
 			}
 		}
 	}
-	asked := map[string]bool{}
+	facts := map[string]bool{} // they are only counted, since their names may vary
 	for _, n := range p.Needs() {
-		if !asked[n.Name] && !program.IsResult(n.Name) {
-			asked[n.Name] = true
-			t.lines = append(t.lines, buildstate.Line{Title: "the work that needs the fact " + n.Name, Steps: 1})
+		if !program.IsResult(n.Name) {
+			facts[n.Name] = true
 		}
 	}
-	return t.lines
+	return append(t.lines, buildstate.Line{Title: "the work that needs a fact", Steps: len(facts)})
 }
 
 type tallying struct {

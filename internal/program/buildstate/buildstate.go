@@ -16,7 +16,7 @@ import (
 // Tally is the work of a build, by the lines that have added it.
 type Tally []Line
 
-// Line is what one line of Go code has added, or a fact that the build has asked for.
+// Line is what one line of Go code has added, or the facts that the build has asked for.
 type Line struct {
 	Place   string // may be empty
 	Title   string // of its first step
