@@ -24,20 +24,27 @@ func (h *Host) decodeShared(caller program.Caller, variable string, into any) er
 	if err != nil || len(inherited) == 0 || !program.BuildOf(ctx).Selects(h.Name) {
 		return err
 	}
-
-	// A field that keeps its default in a second target is not set by the host.
-	second := reflect.New(target.Type().Elem())
-	others := decodedFields(variable, second.Elem())
-	for _, i := range inherited {
-		others[i.Index].Value.Set(i.Default)
-	}
-	_ = h.Host.Decode(variable, second.Interface()) // it may lack a required field that the target had
-	for _, i := range inherited {
-		if f := others[i.Index]; equalValues(f.Value, i.Default) {
-			h.play.Warn("%s", reuse.InheritedWarning(caller, f.Name))
-		}
+	for _, name := range h.unsetAmong(inherited, variable, target.Type().Elem()) {
+		h.play.Warn("%s", reuse.InheritedWarning(caller, name))
 	}
 	return nil
+}
+
+// unsetAmong returns the names of the fields that keep their defaults in a new target.
+func (h *Host) unsetAmong(inherited []reuse.Inherited, variable string, of reflect.Type) (names []string) {
+	defer func() { _ = recover() }() // an UnmarshalText may need what the role has put into the real target
+	target := reflect.New(of)
+	fields := decodedFields(variable, target.Elem())
+	for _, i := range inherited {
+		fields[i.Index].Value.Set(i.Default)
+	}
+	_ = h.Host.Decode(variable, target.Interface()) // it may lack a required field that the real one had
+	for _, i := range inherited {
+		if f := fields[i.Index]; equalValues(f.Value, i.Default) {
+			names = append(names, f.Name)
+		}
+	}
+	return names
 }
 
 func equalValues(a, b reflect.Value) bool { return reflect.DeepEqual(a.Interface(), b.Interface()) }

@@ -78,3 +78,28 @@ func TestValueThatEachHostSetsIsNotInherited(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+// zones needs its map before it can be decoded.
+type zones map[string]bool
+
+func (z *zones) UnmarshalText(text []byte) error {
+	(*z)[string(text)] = true
+	return nil
+}
+
+func TestTargetThatNeedsPreparationIsDecoded(t *testing.T) {
+	var web struct {
+		Port int
+		Zone zones
+	}
+	inv := recipestest.Inventory(t, "all: {hosts: {a: {}, b: {}}, vars: {web: {port: 1, zone: east}}}")
+	recipestest.Build(t, inv, recipeFunc(func(p *recipes.Play) error {
+		return p.On("all", recipes.RoleFunc(func(h *recipes.Host) error {
+			web.Zone = zones{}
+			return h.Decode("web", &web)
+		}))
+	}))
+	if !web.Zone["east"] {
+		t.Errorf("got %v", web)
+	}
+}

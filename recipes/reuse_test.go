@@ -202,6 +202,7 @@ func TestMapThatAFunctionOfAfterOverwritesFailsTheHost(t *testing.T) {
 // All hosts are meant to get the last value.
 func TestValueThatHostsCollectIsNotRefused(t *testing.T) {
 	var peers []string
+	env := map[string]string{}
 	settings := []file.Setting{{Key: "peers", Value: "self"}}
 	rolling := &recipes.Rolling{Name: "web"}
 	config := &file.Content{Path: "/etc/peers"}
@@ -221,7 +222,12 @@ func TestValueThatHostsCollectIsNotRefused(t *testing.T) {
 			config.Body = fmt.Sprintf("peers = %q\n", peers)
 			h.Do(config)
 		}},
-		"the same with a count": {warns: true, role: func(h *recipes.Host) {
+		"a list beside its length": {warns: true, role: func(h *recipes.Host) {
+			env["PEERS"] = strings.Join(peers, ",")
+			env["SIZE"] = fmt.Sprint(len(peers))
+			h.Do(withEnvironment("join", env))
+		}},
+		"a text with a count": {warns: true, role: func(h *recipes.Host) {
 			config.Body = fmt.Sprintf("peers = %q\nsize = %d\n", peers, len(peers))
 			h.Do(config)
 		}},

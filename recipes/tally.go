@@ -61,12 +61,22 @@ func (t *tallying) addStep(h *Host, w Work) {
 	if l.Title == "" {
 		l.Title = task.String()
 		l.BuiltIn = w.isBuiltIn()
-		l.Kind = Work{Task: task}.kind
 	}
+	l.Kind = commonKind(l.Kind, Work{Task: task})
 	l.Texts = append(append(l.Texts, task.String()), reuse.Texts(dataOf(task))...)
 }
 
-// kind implements [buildstate.Line.Kind].
+// commonKind adds work to a [buildstate.Line.Kind], which may be nil.
+func commonKind(others func() buildstate.Kind, w Work) func() buildstate.Kind {
+	return func() buildstate.Kind {
+		kind := w.kind()
+		if others != nil && others() != kind {
+			return buildstate.Other
+		}
+		return kind
+	}
+}
+
 func (w Work) kind() buildstate.Kind {
 	e := w.effects()
 	switch {

@@ -21,7 +21,7 @@ type recipeState struct {
 
 	mayBeEdited bool // see [buildstate.Comparison]
 
-	// These hold for all later builds.
+	// Every later build repeats these.
 	warning string
 	err     error
 }
@@ -78,7 +78,7 @@ func (j *Job) compareWork(ctx context.Context, first, second buildstate.Tally) e
 	case found.Certain:
 		s.err = errors.New(j.request.mask.Text(found.String())) // the engine gets no play, and so lacks its secrets
 	default:
-		s.warning = warning.BuildState.Label(found.String()) // it says more than that of a field
+		s.warning = warning.BuildState.Label(found.String()) // it replaces the vaguer one of compareFields
 	}
 	return err
 }

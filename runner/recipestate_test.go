@@ -80,6 +80,23 @@ func TestBuildThatDependsOnItsEarlierCalls(t *testing.T) {
 			r.peers = append(r.peers, h.Name)
 			h.Task(command.Run{Name: "join", Script: sh.Script("true " + strings.Join(r.peers, " "))})
 		}},
+		"a script beside a file": {warning: grows, role: func(r *stateful, h *recipes.Host) {
+			r.peers = append(r.peers, h.Name)
+			h.Do(file.Content{Path: filepath.Join(r.dir, h.Name+".conf")}, command.Run{Name: "join", Script: sh.Script("true " + strings.Join(r.peers, " "))})
+		}},
+		"a list after a file that grows once": {err: grows, role: func(r *stateful, h *recipes.Host) {
+			h.Do(file.Content{Path: filepath.Join(r.dir, h.Name+".mode"), Body: map[bool]string{true: "mode", false: "mode cached"}[r.isFirst(h)]})
+			r.peers = append(r.peers, h.Name)
+			r.write(h, r.peers)
+		}},
+		"the same task from another line": {role: func(r *stateful, h *recipes.Host) {
+			base := command.Run{Name: "base", Script: "true"}
+			if r.isFirst(h) {
+				h.Do(base)
+				return
+			}
+			h.Do(base)
+		}},
 		"a set of the hosts so far": {err: "such as command base, " + missing, role: (*stateful).onlyOnce},
 		"a secret in the name": {err: "command log in with (secret), " + missing, role: func(r *stateful, h *recipes.Host) {
 			h.Conceal(sh.NewSecret("hunter2hunter2"))

@@ -27,7 +27,7 @@ type Line struct {
 	Texts []string
 	Host  string
 
-	Kind func() Kind // of its first task; may be nil
+	Kind func() Kind // that the tasks of its first host have in common; may be nil
 }
 
 // Kind says what a repetition does to a host.
@@ -90,35 +90,45 @@ type Comparison struct {
 
 // Difference returns the worst, or nil. It only builds to confirm one that may do harm, since each build adds more.
 func (c Comparison) Difference() (*Difference, error) {
+	if changeOf(c.First.total(), c.Second.total()).isNone() { // in another order, a task that two lines add is from the other
+		return nil, nil
+	}
 	var grown, harmful, lost []Line
 	for _, l := range c.First {
 		now := c.Second.find(l)
 		switch change := changeOf(l, now); {
 		case change.isLoss():
 			lost = append(lost, l)
-		case change.onlyGains() && now.minds(change):
+		case change.onlyGains() && now.isHarmedBy(change):
 			harmful = append(harmful, now)
 		case change.onlyGains():
 			grown = append(grown, now)
 		}
 	}
-	if len(harmful) > 0 {
-		found, err := c.confirmGrowth(harmful[0])
-		if found != nil || err != nil {
-			return found, err
-		}
+	found, err := c.confirmGrowth(harmful)
+	if found != nil || err != nil {
+		return found, err
 	}
-	if i := slices.IndexFunc(lost, func(l Line) bool { return !l.BuiltIn }); i >= 0 {
-		return c.confirmLoss(lost[i])
+	if len(lost) > 0 {
+		return c.confirmLoss(slices.DeleteFunc(lost, func(l Line) bool { return l.BuiltIn }))
 	}
-	if len(grown) == 0 || len(lost) > 0 || c.MayBeEdited { // in another order, a line may get a task that two have added
+	if len(grown) == 0 || c.MayBeEdited {
 		return nil, nil
 	}
 	return &Difference{Line: grown[0], Grows: true}, nil
 }
 
-// minds reports whether a gain, if it repeats the line's work, gives a host a wrong result.
-func (l Line) minds(gain change) bool {
+// total returns all work as one line.
+func (t Tally) total() (all Line) {
+	for _, l := range t {
+		all.Steps += l.Steps
+		all.Texts = append(all.Texts, l.Texts...)
+	}
+	return all
+}
+
+// isHarmedBy reports whether a gain, if it repeats the line's work, gives a host a wrong result.
+func (l Line) isHarmedBy(gain change) bool {
 	if l.Kind == nil {
 		return false
 	}
@@ -129,36 +139,43 @@ func (l Line) minds(gain change) bool {
 }
 
 // confirmGrowth builds only a few times, since a list may double each time.
-func (c Comparison) confirmGrowth(l Line) (*Difference, error) {
-	var last change
-	for range 3 {
+func (c Comparison) confirmGrowth(suspects []Line) (*Difference, error) {
+	before, now := c.Second, c.Second
+	for i := 0; i < 3 && len(suspects) > 0; i++ {
 		next, err := c.Build()
 		if err != nil {
 			return nil, err
 		}
-		last = changeOf(l, next.find(l))
-		if !last.onlyGains() {
-			return nil, nil
-		}
-		l = next.find(l)
+		before, now = now, next
+		suspects = slices.DeleteFunc(suspects, func(l Line) bool { return !changeOf(before.find(l), now.find(l)).onlyGains() })
 	}
+	if len(suspects) == 0 {
+		return nil, nil
+	}
+	l := suspects[0]
+	last := changeOf(before.find(l), now.find(l))
 	return &Difference{Line: l, Grows: true, Certain: last.steps > 0 || !last.hasNewWords}, nil
 }
 
 // confirmLoss expects all later builds to be like the second.
-func (c Comparison) confirmLoss(l Line) (*Difference, error) {
-	tries := 100 // a map of two keys keeps its usual order for that long once in 600,000 times
-	if c.MayBeEdited {
-		tries = 2
+func (c Comparison) confirmLoss(suspects []Line) (*Difference, error) {
+	hasOtherWork := slices.ContainsFunc(c.Second, func(l Line) bool { return l.Steps > c.First.find(l).Steps })
+	certain := !c.MayBeEdited && !hasOtherWork
+	tries := 5
+	if certain {
+		tries = 100 // a map of two keys keeps its usual order for that long once in 600,000 times
 	}
-	for range tries {
+	for i := 0; i < tries && len(suspects) > 0; i++ {
 		next, err := c.Build()
-		if err != nil || !changeOf(c.Second.find(l), next.find(l)).isNone() {
+		if err != nil {
 			return nil, err
 		}
+		suspects = slices.DeleteFunc(suspects, func(l Line) bool { return !changeOf(c.Second.find(l), next.find(l)).isNone() })
 	}
-	mayHaveMoved := slices.ContainsFunc(c.Second, func(other Line) bool { return other.Steps > c.First.find(other).Steps })
-	return &Difference{Line: l, Certain: !c.MayBeEdited && !mayHaveMoved}, nil
+	if len(suspects) == 0 {
+		return nil, nil
+	}
+	return &Difference{Line: suspects[0], Certain: certain}, nil
 }
 
 // change is how a line differs in a later build.

@@ -39,7 +39,7 @@ func (t Tracker) Add(task any, caller program.Caller, runs bool) (found []Overwr
 			change = earlier.Change()
 		}
 		if change != Kept {
-			found = append(found, Overwrite{name, earlier.caller, change == Replaced || hasOnlyTexts(v.Type())})
+			found = append(found, Overwrite{name, earlier.caller, change == Replaced || change == Revised && hasOnlyTexts(v.Type())})
 			delete(t, v.Pointer())
 		}
 		if runs {

@@ -44,9 +44,10 @@ type Change int
 
 // From the least to the most suspicious.
 const (
-	Kept     Change = iota // it still has all that it had
-	Revised                // it has lost a number, or has also grown, as when a list is rendered again with its length
-	Replaced               // it has lost a word, and has not grown
+	Kept      Change = iota // it still has all that it had
+	Collected               // it has lost something, but another part has only grown, like a list beside its length
+	Revised                 // it has lost a number, or a word of a text that has also grown
+	Replaced                // it has lost a word, and has not grown
 )
 
 // SnapshotOf takes an addressable field of a role.
@@ -77,25 +78,25 @@ func (s Snapshot) IsEmpty() bool { return len(s.content.values) == 0 }
 func (s Snapshot) Change() Change {
 	now := s.read(s.of)
 	change := Kept
-	hasGrown := false
+	limit := Replaced
 	for at, values := range s.content.values {
 		if slices.Equal(values, now.values[at]) || now.skips(at) {
 			continue
 		}
 		before, after := at.parts(values), at.parts(now.values[at])
-		hasGrown = hasGrown || len(after) > len(before)
+		isLonger := len(after) > len(before)
+		keepsAll := hasAll(after, before)
 		switch {
-		case hasAll(after, before):
-		case at.kind == number:
+		case keepsAll && isLonger:
+			limit = Collected
+		case keepsAll:
+		case at.kind == number || isLonger:
 			change = max(change, Revised)
 		default:
 			change = Replaced
 		}
 	}
-	if hasGrown {
-		return min(change, Revised)
-	}
-	return change
+	return min(change, limit)
 }
 
 func (c content) skips(at path) bool {
