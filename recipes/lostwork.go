@@ -11,8 +11,8 @@ import (
 // A run takes its steps from the play before it starts. So a function of [Host.After] can only add work to its own
 // host, and one that makes a [Deferred] task can add none. Anything else would be lost, and fails the function instead.
 
-// runningCalls has the calls of such functions that are under way, by their hosts. A program may also add to a play
-// between its build and its run, which is no mistake.
+// runningCalls has the calls of such functions that are under way, by their hosts. Work that is added outside
+// them is allowed, since a program may extend a play before it runs it.
 type runningCalls struct {
 	mu     sync.Mutex
 	byHost map[*Host]*runningCall
