@@ -17,8 +17,11 @@ type Call struct {
 	// which the engine sets Changed and Err.
 	Run func(ctx context.Context, d Driver, around *Surroundings) (r Result, known bool, err error)
 
-	Frame  Frame // nil if it shares nothing with the host's other calls
-	Source any   // what it runs, for the package that has made it; nil for the flows of a Frame
+	Frame Frame // nil if it shares nothing with the host's other calls
+
+	// Source is what it runs, for the package that has made it; nil for the flows of a Frame. It is not
+	// searched for secrets, since it is large, and Data has all that the recipe has put in it.
+	Source any `hrun:"verbatim"`
 
 	// Tags has those of each task that it may start with, besides the recipe's. Nil means that only the
 	// run can tell. MoreTags says that it may include tasks with others.

@@ -1,13 +1,16 @@
 package playbook_test
 
 import (
+	"errors"
 	"fmt"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/program/durable/durabletest"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
+	"github.com/hrun-dev/hrun/recipes/recipestest"
 	"github.com/hrun-dev/hrun/recipes/vars"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/tasks/command"
@@ -217,4 +220,41 @@ func TestTasksSurviveTakeovers(t *testing.T) {
 	}
 	f.agree(&durabletest.Engine{Dies: func(queue string, n int) bool { return n < 60 && n%8 == map[string]int{"a": 3, "b": 7}[queue] }},
 		"last=changed, handler restart=changed, show=ok")
+}
+
+func TestPrintedSecretInATaskIsRefused(t *testing.T) {
+	token := sh.NewSecret("hunter2hunter2")
+	for where, add := range map[string]func(*recipes.Host){
+		"text":  func(h *recipes.Host) { say(h, fmt.Sprint(token)) },
+		"field": func(h *recipes.Host) { say(h, "{{ word }}", &word{Word: fmt.Sprint(token)}) },
+	} {
+		_, err := recipes.Build(recipestest.Inventory(t, "a\n"), nil, recipe(func(p *recipes.Play) error {
+			p.Conceal(token)
+			return p.On("all", recipes.RoleFunc(func(h *recipes.Host) error {
+				add(h)
+				return nil
+			}))
+		}))
+		if !errors.As(err, new(*recipes.UnrevealedError)) {
+			t.Errorf("in its %s: %v", where, err)
+		}
+	}
+}
+
+func TestTheSizeOfATaskCostsOnlyOnceForAllHosts(t *testing.T) {
+	inv := recipestest.Inventory(t, "web[1:200]\n")
+	allocations := func(tasks int) float64 {
+		block := "block:\n" + strings.Repeat("- command: echo\n", tasks)
+		site := recipe(func(p *recipes.Play) error {
+			return p.On("all", recipes.RoleFunc(func(h *recipes.Host) error {
+				playbook.Task(h, block)
+				return nil
+			}))
+		})
+		return testing.AllocsPerRun(1, func() { recipes.Must(recipes.Build(inv, nil, site)) })
+	}
+	small, large := allocations(1), allocations(20)
+	if large > 2*small {
+		t.Errorf("%v allocations for a block of 1 task, but %v for one of 20", small, large)
+	}
 }
