@@ -7,6 +7,8 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/buildstate"
 	"github.com/hrun-dev/hrun/internal/program/reuse"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 // tally implements [program.Outline.Tally].
@@ -17,9 +19,9 @@ func (p *Play) tally() buildstate.Tally {
 			t.addWork(h, h.Work)
 			for _, hd := range h.Handlers {
 				d := h.declarationOf(hd)
-				if l := t.count(h, cmp.Or(d.inYAML, d.caller)); l != nil {
-					l.Title = cmp.Or(l.Title, hd.marker().String())
-					l.Texts = append(append(l.Texts, hd.Name), reuse.Texts(hd.Action)...)
+				l := t.count(h, cmp.Or(d.inYAML, d.caller), hd.Name, reuse.Texts(hd.Action))
+				if l.Title == "" {
+					l.Title = hd.marker().String()
 				}
 			}
 		}
@@ -53,17 +55,23 @@ func (t *tallying) addWork(h *Host, work []Work) {
 }
 
 func (t *tallying) addStep(h *Host, w Work) {
-	l := t.count(h, cmp.Or(w.inYAML, w.caller))
-	if l == nil {
-		return
-	}
 	task := undelegated(w.Task)
+	l := t.count(h, cmp.Or(w.inYAML, w.caller), task.String(), textsOf(task))
 	if l.Title == "" {
 		l.Title = task.String()
 		l.BuiltIn = w.isBuiltIn()
 	}
-	l.Kind = commonKind(l.Kind, Work{Task: task})
-	l.Texts = append(append(l.Texts, task.String()), reuse.Texts(dataOf(task))...)
+	if len(l.Texts) == 1 {
+		l.Kind = commonKind(l.Kind, Work{Task: task})
+	}
+}
+
+// textsOf follows maps and pointers only for a task in YAML, since those of others may lead to a task's own state.
+func textsOf(t tasks.Task) []string {
+	if _, inYAML := t.(program.Flow); inYAML {
+		return stepid.Of(dataOf(t)).Texts
+	}
+	return reuse.Texts(dataOf(t))
 }
 
 // commonKind adds work to a [buildstate.Line.Kind], which may be nil.
@@ -88,8 +96,8 @@ func (w Work) kind() buildstate.Kind {
 	return buildstate.Other
 }
 
-// count notes a step, and returns its line if that needs the content.
-func (t *tallying) count(h *Host, caller program.Caller) *buildstate.Line {
+// count notes a step, and returns its line.
+func (t *tallying) count(h *Host, caller program.Caller, name string, texts []string) *buildstate.Line {
 	i, known := t.byCaller[caller]
 	if !known {
 		i, known = t.byPlace[caller.Short()]
@@ -97,13 +105,11 @@ func (t *tallying) count(h *Host, caller program.Caller) *buildstate.Line {
 	if !known {
 		i = len(t.lines)
 		t.byPlace[caller.Short()] = i
-		t.lines = append(t.lines, buildstate.Line{Place: caller.Short(), BuiltIn: caller.InHrun(), Host: h.Name})
+		t.lines = append(t.lines, buildstate.Line{Place: caller.Short(), BuiltIn: caller.InHrun(), Texts: map[string][]string{}})
 	}
 	t.byCaller[caller] = i
 	l := &t.lines[i]
 	l.Steps++
-	if l.Host != h.Name {
-		return nil
-	}
+	l.Texts[h.Name] = append(append(l.Texts[h.Name], name), texts...)
 	return l
 }

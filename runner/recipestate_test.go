@@ -10,7 +10,10 @@ import (
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/facts"
+	"github.com/hrun-dev/hrun/recipes/fetch"
+	"github.com/hrun-dev/hrun/recipes/playbook"
 	"github.com/hrun-dev/hrun/recipes/recipestest"
+	"github.com/hrun-dev/hrun/recipes/vars"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -59,6 +62,11 @@ func (r *stateful) write(h *recipes.Host, value any) {
 	h.Task(file.Content{Path: filepath.Join(r.dir, h.Name+".conf"), Body: fmt.Sprint(value)})
 }
 
+type bearer struct {
+	vars.Flat
+	Token string
+}
+
 func TestBuildThatDependsOnItsEarlierCalls(t *testing.T) {
 	t.Parallel()
 	const missing, grows, field = "is missing or incomplete", "gets more tasks or values", "adds to the recipe's field "
@@ -69,6 +77,29 @@ func TestBuildThatDependsOnItsEarlierCalls(t *testing.T) {
 		"a list in a file": {err: grows, role: func(r *stateful, h *recipes.Host) {
 			r.peers = append(r.peers, h.Name)
 			r.write(h, r.peers)
+		}},
+		"a list on a later host": {err: grows, role: func(r *stateful, h *recipes.Host) {
+			if h.Name == "b" {
+				r.peers = append(r.peers, h.Name)
+			}
+			r.write(h, map[string][]string{"b": r.peers}[h.Name])
+		}},
+		"a reader in a map": {err: missing, role: func(r *stateful, h *recipes.Host) {
+			token := string(recipes.Must(io.ReadAll(r.input)))
+			h.Do(command.Run{Name: "join", Script: "true", Environment: map[string]string{"TOKEN": token}})
+		}},
+		"a reader in a task in YAML": {err: missing, role: func(r *stateful, h *recipes.Host) {
+			values := bearer{Token: "bearer " + string(recipes.Must(io.ReadAll(r.input)))}
+			playbook.Task(h, `command: "true {{ token }}"`, &values)
+		}},
+		"a built-in role that is added once": {err: missing, role: func(r *stateful, h *recipes.Host) {
+			if r.isFirst(h) {
+				h.AddError(fetch.File{From: h.Host, Path: filepath.Join(r.dir, "key"), To: filepath.Join(r.dir, "copy")}.On(h))
+			}
+		}},
+		"items that move between hosts": {role: func(r *stateful, h *recipes.Host) {
+			r.seen[h.Name] = !r.seen[h.Name]
+			r.write(h, map[bool]string{true: "web", false: "web db"}[r.seen[h.Name] == (h.Name == "a")])
 		}},
 		"a script for each item": {err: grows, role: func(r *stateful, h *recipes.Host) {
 			r.peers = append(r.peers, h.Name)

@@ -9,8 +9,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-
-	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
 
 // Tally is the work of a build, by the lines that have added it.
@@ -23,9 +21,7 @@ type Line struct {
 	BuiltIn bool
 	Steps   int // on all hosts
 
-	// Texts has the values in the steps of its first host. The others are left out, since they would slow down every run.
-	Texts []string
-	Host  string
+	Texts map[string][]string // the values in its steps, by host
 
 	Kind func() Kind // that the tasks of its first host have in common; may be nil
 }
@@ -110,7 +106,7 @@ func (c Comparison) Difference() (*Difference, error) {
 		return found, err
 	}
 	if len(lost) > 0 {
-		return c.confirmLoss(slices.DeleteFunc(lost, func(l Line) bool { return l.BuiltIn }))
+		return c.confirmLoss(lost)
 	}
 	if len(grown) == 0 || c.MayBeEdited {
 		return nil, nil
@@ -119,10 +115,13 @@ func (c Comparison) Difference() (*Difference, error) {
 }
 
 // total returns all work as one line.
-func (t Tally) total() (all Line) {
+func (t Tally) total() Line {
+	all := Line{Texts: map[string][]string{}}
 	for _, l := range t {
 		all.Steps += l.Steps
-		all.Texts = append(all.Texts, l.Texts...)
+		for host, texts := range l.Texts {
+			all.Texts[host] = append(all.Texts[host], texts...)
+		}
 	}
 	return all
 }
@@ -176,51 +175,4 @@ func (c Comparison) confirmLoss(suspects []Line) (*Difference, error) {
 		return nil, nil
 	}
 	return &Difference{Line: suspects[0], Certain: certain}, nil
-}
-
-// change is how a line differs in a later build.
-type change struct {
-	steps                  int
-	gainsWords, losesWords bool
-	hasNewWords            bool // that it did not have at all
-}
-
-func (c change) isNone() bool { return c == change{} }
-func (c change) isLoss() bool { return c.steps < 0 || c.steps == 0 && c.losesWords && !c.gainsWords }
-func (c change) onlyGains() bool {
-	return c.steps >= 0 && !c.losesWords && (c.steps > 0 || c.gainsWords)
-}
-
-func changeOf(then, now Line) change {
-	c := change{steps: now.Steps - then.Steps}
-	if then.Host != now.Host {
-		return c
-	}
-	before, after := withoutCommon(then.Texts, now.Texts)
-	had := before.ChangedWords(stepid.Content{})
-	for word, n := range after.ChangedWords(before) {
-		c.gainsWords = c.gainsWords || n > 0
-		c.losesWords = c.losesWords || n < 0
-		c.hasNewWords = c.hasNewWords || n > 0 && had[word] == 0
-	}
-	return c
-}
-
-// withoutCommon saves splitting the files of a loop whose order has changed.
-func withoutCommon(a, b []string) (restOfA, restOfB stepid.Content) {
-	if slices.Equal(a, b) {
-		return restOfA, restOfB
-	}
-	counts := map[string]int{}
-	for _, text := range a {
-		counts[text]++
-	}
-	for _, text := range b {
-		counts[text]--
-	}
-	for text, n := range counts {
-		restOfA.Texts = append(restOfA.Texts, slices.Repeat([]string{text}, max(n, 0))...)
-		restOfB.Texts = append(restOfB.Texts, slices.Repeat([]string{text}, max(-n, 0))...)
-	}
-	return restOfA, restOfB
 }

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"unicode"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
@@ -124,7 +123,7 @@ func sumsOf(turns []any) []string {
 	}
 	dropCommon(lists) // most texts need not be split
 	for i, texts := range lists {
-		lists[i] = strings.FieldsFunc(strings.Join(texts, " "), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+		lists[i] = stepid.SplitWords(strings.Join(texts, " "))
 	}
 	dropCommon(lists)
 	var sums []string

@@ -5,9 +5,9 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/hrun-dev/hrun/internal/program/held"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -57,15 +57,15 @@ func snapshotOf(v reflect.Value, read func(reflect.Value) content) Snapshot {
 	return Snapshot{v, read, read(v)}
 }
 
-// Texts returns the texts and numbers in a task, in no order. It follows no pointer within it, and leaves out maps and
-// long lists, so it is cheap and safe for any task.
+// Texts returns the texts and numbers in a task, in no order. It follows no pointer within it, and leaves out long
+// lists and most maps, so it is cheap and safe for any task.
 func Texts(task any) (all []string) {
 	v := reflect.ValueOf(task)
-	read := readField
-	if v.Kind() == reflect.Pointer {
-		read = readTarget
-	}
-	for _, values := range read(v).values {
+	r := newReader()
+	r.unexported = v.Kind() != reflect.Pointer // see [readTarget]
+	r.textMaps = true
+	r.read("", reflect.Indirect(v))
+	for _, values := range r.values {
 		all = append(all, values...)
 	}
 	return all
@@ -112,7 +112,7 @@ func (at path) parts(values []string) []string {
 	if at.kind != text {
 		return values
 	}
-	return strings.FieldsFunc(strings.Join(values, " "), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	return stepid.SplitWords(strings.Join(values, " "))
 }
 
 // hasAll counts repeats, as in an IP address.
@@ -161,6 +161,7 @@ func readTarget(v reflect.Value) content {
 type reader struct {
 	content
 	unexported, zeros bool // it also reads those
+	textMaps          bool // and exported maps of texts, as a [Tracker] does
 	depth             int
 }
 
@@ -179,7 +180,9 @@ func (r reader) read(name string, v reflect.Value) {
 	}
 	r.depth++
 	switch v.Kind() {
-	case reflect.Map, reflect.Pointer, reflect.Func, reflect.Chan, reflect.UnsafePointer:
+	case reflect.Pointer, reflect.Func, reflect.Chan, reflect.UnsafePointer:
+	case reflect.Map:
+		r.entries(name, v)
 	case reflect.Interface:
 		r.read(name, v.Elem())
 	case reflect.Struct:
@@ -224,6 +227,16 @@ func (r reader) fields(name string, v reflect.Value) {
 				r.read(name+"."+f.Name, field)
 			}
 		}
+	}
+}
+
+func (r reader) entries(name string, v reflect.Value) {
+	if !r.textMaps || !v.CanInterface() || !hasOnlyTexts(v.Type()) {
+		return
+	}
+	for key, value := range v.Seq2() {
+		r.add(path{name, item}, key.String())
+		r.read(name, value)
 	}
 }
 

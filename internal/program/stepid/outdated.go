@@ -52,7 +52,7 @@ func (r Reference) differs(ran, sample, wanted []Step) bool {
 		return !maps.Equal(inRun, inWanted)
 	}
 	for part, n := range inRun {
-		isSign := len(wordsOf(part.text)) == 0 // two random texts often share one
+		isSign := len(SplitWords(part.text)) == 0 // two random texts often share one
 		if strict && !isSign && min(n, inSample[part]) > inWanted[part] {
 			return true
 		}

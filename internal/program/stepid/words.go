@@ -37,7 +37,7 @@ func tickOf(value string) time.Duration {
 	if !unicode.IsDigit(rune(value[0])) {
 		return 0
 	}
-	digits := strings.Join(wordsOf(value), "")
+	digits := strings.Join(SplitWords(value), "")
 	for _, t := range []time.Time{time.Now(), time.Now().Add(-time.Minute)} {
 		switch {
 		case minuteLike().MatchString(value) && strings.HasSuffix(value, t.Format("04")):
@@ -54,7 +54,7 @@ func tickOf(value string) time.Duration {
 
 // hasPresentHour reports whether a time without seconds has the present hour, and not just the minute.
 func hasPresentHour(value string) bool {
-	digits := strings.Join(wordsOf(value), "")
+	digits := strings.Join(SplitWords(value), "")
 	now := time.Now()
 	return slices.ContainsFunc([]time.Time{now, now.UTC(), now.Add(-time.Minute), now.UTC().Add(-time.Minute)}, func(t time.Time) bool {
 		return strings.HasSuffix(digits, t.Format("1504")) || value == t.Format("3:04")
@@ -99,23 +99,24 @@ func (c Content) shape() Content {
 // ChangedWords returns how much more often each word occurs than in an older content. It leaves out the present time.
 func (c Content) ChangedWords(old Content) map[string]int {
 	counts := map[string]int{}
-	for _, word := range wordsOf(strings.Join(c.Timeless().Texts, " ")) {
+	for _, word := range SplitWords(strings.Join(c.Timeless().Texts, " ")) {
 		counts[word]++
 	}
-	for _, word := range wordsOf(strings.Join(old.Timeless().Texts, " ")) {
+	for _, word := range SplitWords(strings.Join(old.Timeless().Texts, " ")) {
 		counts[word]--
 	}
 	return counts
 }
 
-func wordsOf(text string) []string {
+// SplitWords returns the runs of letters and digits in a text.
+func SplitWords(text string) []string {
 	return strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
 }
 
-// words returns the runs of letters and digits, in order.
+// words returns those of all texts, in order.
 func (c Content) words() (all []string) {
 	for _, text := range c.Texts {
-		all = append(all, wordsOf(text)...)
+		all = append(all, SplitWords(text)...)
 	}
 	return all
 }
@@ -131,7 +132,7 @@ func (c Content) values() (all []string) {
 			all = append(all, match)
 			return "0"
 		})
-		all = append(all, wordsOf(rest)...)
+		all = append(all, SplitWords(rest)...)
 	}
 	return all
 }
