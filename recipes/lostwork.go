@@ -3,6 +3,8 @@ package recipes
 import (
 	"cmp"
 	"fmt"
+	"slices"
+	"strings"
 	"sync"
 
 	"github.com/hrun-dev/hrun/internal/program"
@@ -83,6 +85,26 @@ func (h *Host) noteLost(what string) {
 // noteLostStage takes a stage for a play that is built.
 func (p *Play) noteLostStage(name string) {
 	p.running.fail(nil, fmt.Errorf("%s: stage %s comes too late, since the run has started; add it in Build, after Play.Result", program.UserSite().Short(), name))
+}
+
+// optionsText implements [stepid.Step.Options] for work that has options.
+func (w Work) optionsText() string {
+	var all []string
+	o := w.options
+	if o.user != "" {
+		all = append(all, "as "+o.user)
+	}
+	if o.on != nil {
+		all = append(all, "on "+o.on.Name)
+	}
+	for _, cause := range o.causes {
+		all = append(all, "if "+cause.title)
+	}
+	for _, hd := range w.Notify {
+		all = append(all, "notify "+hd.Name)
+	}
+	slices.Sort(all)
+	return strings.Join(slices.Compact(all), "\n")
 }
 
 // followsResult implements [stepid.Step.FollowsResult] for the work that the host is getting.

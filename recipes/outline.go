@@ -100,6 +100,8 @@ func (h *Host) outline(stageTags []string) (steps []stepid.Step, named []*option
 		if o := w.options; o != nil {
 			s.Name = o.name
 			s.Calls = o.calls
+			s.Options = w.optionsText()
+			s.EditedLate = o.editedLate.Short()
 			s.Tags = fmt.Sprint(stageTags, w.tags)
 			for _, cause := range o.causes {
 				s.Follows = append(s.Follows, cause.options.name)

@@ -31,6 +31,7 @@ type options struct {
 	user          string
 	on            *inventory.Host
 	ignoreFailure bool
+	editedLate    program.Caller // see [stepid.Step.EditedLate]
 	recognition
 
 	condition string          // numbered among its namesakes; empty without [Step.IfChanged]
@@ -72,6 +73,9 @@ func (s Step) edit(set func(*Work) error) Step {
 		if w.options == s.options {
 			if s.host.isClosed() {
 				s.host.noteLost("an option of " + s.title)
+			}
+			if s.host.followsResult() {
+				s.options.editedLate = program.UserSite()
 			}
 			if err := set(&s.host.Work[i]); err != nil {
 				s.host.addErrorAt(w.caller, fmt.Errorf("%s: %w", s.title, err))

@@ -180,6 +180,43 @@ func TestTaskForAStageThatHasRunStopsTheRun(t *testing.T) {
 	}
 }
 
+func TestOptionForAStageThatHasRunStopsTheRun(t *testing.T) {
+	t.Parallel()
+	type work struct {
+		first, second recipes.Step
+		ring          *recipes.Handler
+	}
+	for name, c := range map[string]struct {
+		set    func(work)
+		isLost bool
+	}{
+		"Notify":    {func(w work) { w.second.Notify(w.ring) }, true},
+		"IfChanged": {func(w work) { w.second.IfChanged(w.first) }, true},
+		"Retry":     {func(w work) { w.second.Retry(2, 0) }, false}, // a failure would have been reported
+	} {
+		for _, waits := range []bool{true, false} {
+			m := newMachines(t, "a")
+			_, _, err := m.runRecipe(false, func(p *recipes.Play) error {
+				var w work
+				p.Stage("read", m.host[:1], recipes.RoleFunc(func(h *recipes.Host) error {
+					w.ring = h.Handler("ring", command.Action{Script: "true"})
+					w.first = h.Task(command.Read{Name: "token", Script: "true"})
+					w.second = h.Task(command.Run{Name: "use", Script: "true"})
+					return nil
+				}))
+				if _, known := p.Result(w.first); known || !waits {
+					c.set(w)
+				}
+				return nil
+			})
+			stops := waits && c.isLost
+			if (err != nil) != stops || stops && !strings.Contains(err.Error(), "comes too late for stage read, which has run") {
+				t.Errorf("%s, waits: %t: %v", name, waits, err)
+			}
+		}
+	}
+}
+
 // Stages that have already run must still be part of the play.
 func TestPlayThatIsAnotherOneOnceFactsAreKnown(t *testing.T) {
 	t.Parallel()

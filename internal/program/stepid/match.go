@@ -30,6 +30,10 @@ type Step struct {
 	// FollowsResult says that the recipe has got a result, and only then added the step to an earlier stage.
 	FollowsResult bool
 
+	// Options covers the options that decide where, as whom and whether it runs, and what it notifies. EditedLate is
+	// the last line that has set any option once the recipe had a result; it may be empty.
+	Options, EditedLate string
+
 	// Unmatched says that the recipe uses its result, but that it is not known to be a step that has run.
 	Unmatched bool
 

@@ -165,7 +165,7 @@ func (s *search) find(ctx context.Context) (rebuilt, error) {
 		if err == nil {
 			err = s.check(r)
 			if err == nil {
-				return r, s.past.checkAdded(r.start)
+				return r, cmp.Or(s.past.checkAdded(r.start), s.past.checkOptions(r.start))
 			}
 			s.loop.Add(slices.Concat(r.start, r.rest).steps())
 			s.misses++
@@ -231,6 +231,25 @@ func (p past) checkAdded(start past) error {
 			spare[at]--
 			if s.FollowsResult && spare[at] < 0 {
 				return fmt.Errorf("%s: %s comes too late for stage %s, which has run; add it in a new stage", cmp.Or(s.YAMLLine, s.Line), s.Title, stage.name)
+			}
+		}
+	}
+	return nil
+}
+
+// checkOptions is like checkAdded, for an option such as Notify.
+func (p past) checkOptions(start past) error {
+	type place struct{ host, line string }
+	options := map[place][]string{} // with which its steps have run
+	for _, s := range p.steps() {
+		at := place{s.Host, s.Line}
+		options[at] = append(options[at], s.Options)
+	}
+	for _, stage := range start {
+		for _, s := range stage.steps {
+			had, hasRun := options[place{s.Host, s.Line}]
+			if s.EditedLate != "" && hasRun && !slices.Contains(had, s.Options) {
+				return fmt.Errorf("%s: an option of %s comes too late for stage %s, which has run; set it in the role, or add a task in a new stage", s.EditedLate, s.Title, stage.name)
 			}
 		}
 	}
