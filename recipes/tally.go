@@ -66,12 +66,16 @@ func (t *tallying) addStep(h *Host, w Work) {
 	}
 }
 
-// textsOf follows maps and pointers only for a task in YAML, since those of others may lead to a task's own state.
+// textsOf follows maps and pointers only for a module or a task in YAML, since those of others may lead to a task's own state.
 func textsOf(t tasks.Task) []string {
-	if _, inYAML := t.(program.Flow); inYAML {
-		return stepid.Of(dataOf(t)).Texts
+	flow, inYAML := t.(program.Flow)
+	switch {
+	case !inYAML:
+		return reuse.Texts(dataOf(t))
+	case flow.Call != nil && flow.Call.Values != nil:
+		return stepid.Of(flow.Call.Values).Texts
 	}
-	return reuse.Texts(dataOf(t))
+	return stepid.Of(dataOf(t)).Texts
 }
 
 // commonKind adds work to a [buildstate.Line.Kind], which may be nil.

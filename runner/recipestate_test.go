@@ -92,6 +92,10 @@ func TestBuildThatDependsOnItsEarlierCalls(t *testing.T) {
 			values := bearer{Token: "bearer " + string(recipes.Must(io.ReadAll(r.input)))}
 			playbook.Task(h, `command: "true {{ token }}"`, &values)
 		}},
+		"a reader in the arguments of a module": {err: missing, role: func(r *stateful, h *recipes.Host) {
+			values := bearer{Token: string(recipes.Must(io.ReadAll(r.input)))}
+			playbook.Call(h, "command", "true {{ token }}", &values)
+		}},
 		"a built-in role that is added once": {err: missing, role: func(r *stateful, h *recipes.Host) {
 			if r.isFirst(h) {
 				h.AddError(fetch.File{From: h.Host, Path: filepath.Join(r.dir, "key"), To: filepath.Join(r.dir, "copy")}.On(h))

@@ -33,6 +33,9 @@ type Call struct {
 
 	Data any `digest:"-"` // its arguments, which tell it from other calls of its name
 
+	// Values are what Data stands for if that is only their sum. They show how two builds differ.
+	Values any `digest:"-" definition:"-" hrun:"verbatim"`
+
 	StandIn tasks.Task // for a simulation; may be nil
 }
 

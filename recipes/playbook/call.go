@@ -108,7 +108,8 @@ func newCall(h *recipes.Host, s interp.Invocation, args string, values []vars.St
 	run := func(ctx context.Context, d program.Driver, around *program.Surroundings) (program.Result, bool, error) {
 		return play.Call(ctx, d, &h.Host, around)
 	}
-	return program.Flow{Name: stand.Title, Sharing: play, Call: &program.Call{Run: run, StandIn: stand, Data: stand.Key}}, nil
+	call := &program.Call{Run: run, StandIn: stand, Data: stand.Key, Values: []value.Node{s.Args, s.Vars}}
+	return program.Flow{Name: stand.Title, Sharing: play, Call: call}, nil
 }
 
 // evaluate sets the arguments of a call, and what its module needs to evaluate templates itself.
