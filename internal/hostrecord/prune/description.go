@@ -76,6 +76,13 @@ type Description struct {
 	// Incomplete means that the host has left out work about which nothing is known.
 	Incomplete bool
 
+	// LacksStages means that a recipe has stopped at a value that is not known, so its later stages are missing.
+	LacksStages bool
+
+	// LacksConditionalWork means that the host has not seen some work that depends on a result, such as that of
+	// a function of After. Such work makes claims with [Maker.Varies].
+	LacksConditionalWork bool
+
 	// LacksVariables means that a task has not defined the variables that it may define in another run. Any
 	// loop may then be too short, so a task that has run keeps all that it has ever made.
 	LacksVariables bool

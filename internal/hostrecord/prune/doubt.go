@@ -52,9 +52,9 @@ func (d *Description) hasDropped(c claim) bool { return d.doubtOfTask(c) == doub
 // doubtOfTask returns the doubt about a claim, as if the run's place were the only one.
 func (d *Description) doubtOfTask(c claim) doubt {
 	isUnseen := func(k Key) bool { return (k == Interpreted || k == Included) && d.doubts[k] }
-	mayBeLeftOut := d.doubts[c.Task] || slices.ContainsFunc(c.Within, isUnseen)
+	mayBeLeftOut := d.doubts[c.Task] || slices.ContainsFunc(c.Within, isUnseen) || c.Varies && d.LacksConditionalWork
 	switch {
-	case mayBeLeftOut && !d.named[c.Task]:
+	case d.LacksStages || mayBeLeftOut && !d.named[c.Task]:
 		return doubt{reason: "its task may only have been left out", routine: true}
 	case c.Varies:
 		return doubt{reason: "its task may name other things in each run"}

@@ -186,8 +186,9 @@ func withoutRepeats(found []Leftovers) (all []Leftovers) {
 // description is a host's part of the search for leftovers. Flows add to it as they run. The tasks of a
 // recipe are known in advance, so they are added at the end, whether or not they have run.
 type description struct {
-	work []*item            // of all its stages
-	of   *prune.Description // nil until it is needed
+	work    []*item            // of all its stages
+	guessed []prune.Key        // of the tasks that a waiting branch may add
+	of      *prune.Description // nil until it is needed
 }
 
 // get returns the description of h, and makes h an owner of claims. It returns nil if the run wants none.
@@ -226,12 +227,30 @@ func (d *description) finish(h *Host) *prune.Description {
 		switch {
 		case it.step.Kind == program.Stream && isSkipped:
 			d.of.Doubt(prune.Interpreted)
+		case it.hidesWork():
+			d.of.LacksConditionalWork = true
+		case it.deferred():
+			d.of.Doubt(keyOf(it.step))
 		case it.step.Kind == program.Task && it.task != nil:
 			d.addTask(it)
 		}
 	}
+	d.of.Doubt(d.guessed...)
 	return d.of
 }
+
+// hidesWork reports whether the item is a branch that the run has not entered, or the flow of a rescue that waits.
+func (it *item) hidesWork() bool {
+	if it.step.Kind == program.After {
+		return !it.step.Branch.Source.Idle && (it.expansion == nil || !it.expansion.taken)
+	}
+	return it.step.Kind == program.Stream && it.lazy && it.unknown
+}
+
+// guess notes a task that a waiting branch adds for some result. Its claims may be from before it was in the branch.
+func (d *description) guess(s *program.Step) { d.guessed = append(d.guessed, keyOf(s)) }
+
+func keyOf(s *program.Step) prune.Key { return prune.KeyOf("recipe", s.Title) }
 
 func (d *description) addTask(it *item) {
 	work := prune.Work{Task: it.task, Machine: it.host.Name, Changed: it.result.Changed && !it.differs}
@@ -246,7 +265,7 @@ func (d *description) addTask(it *item) {
 		work.Got = probed.seen.Stdout
 	}
 	// As long as the task is there, it keeps what it has made: it may declare less once it is in sync.
-	key := prune.KeyOf("recipe", it.step.Title)
+	key := keyOf(it.step)
 	d.of.Doubt(key)
 	d.of.Add(work, prune.Maker{Task: key, Varies: it.isConditional()})
 }

@@ -117,6 +117,7 @@ func (it *item) declareBranchEffects() {
 		})
 		it.host.fleet.conceal(made.Secrets...)
 		for s := range program.Walk(made.Steps...) {
+			it.host.description.guess(s)
 			if s.Task != nil && s.Marker == nil {
 				step := *s
 				step.Title = it.step.Title

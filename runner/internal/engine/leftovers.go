@@ -70,9 +70,9 @@ func extraParts(name string, n value.Node) (parts []string) {
 	return parts
 }
 
-// settleLeftovers follows the last stage of a play that was built with the facts. It returns the stages
-// that it has added.
-func (r *run) settleLeftovers(ctx context.Context, done []*recipes.Stage, facts recipes.Facts) ([]*recipes.Stage, error) {
+// settleLeftovers follows the last stage of a play that was built with the facts, and still has some needs.
+// It returns the stages that it has added.
+func (r *run) settleLeftovers(ctx context.Context, done []*recipes.Stage, facts recipes.Facts, needs []recipes.Need) ([]*recipes.Stage, error) {
 	l := r.engine.Leftovers
 	isReadOnly := !slices.ContainsFunc(done, func(s *recipes.Stage) bool { return !s.ReadOnly() })
 	if l == nil || isReadOnly || ctx.Err() != nil {
@@ -83,6 +83,7 @@ func (r *run) settleLeftovers(ctx context.Context, done []*recipes.Stage, facts 
 	isPartial := l.Partial || r.scheduler.Err() != nil
 	r.fleet.CloseBook(func(host string, d *prune.Description) {
 		d.Incomplete = d.Incomplete || isPartial
+		d.LacksStages = slices.ContainsFunc(needs, func(n recipes.Need) bool { return n.All })
 		d.Variant = variant(hosts, host, factsKey)
 		d.Place = r.engine.HostRecord.Place
 		d.Sources = r.engine.HostRecord.Run.Sources
