@@ -57,6 +57,10 @@ type Outline struct {
 
 	SecondRun map[string][]Undone // by host
 
+	// BuiltHandlers are from before the run's first call of a function of After, which may change the data that
+	// their actions point to. It is nil until then.
+	BuiltHandlers []stepid.Step
+
 	Setters []*Setter
 	Called  atomic.Int64 // the last [Calls.Order]
 	Answers sync.Map     // of the deferred tasks that a run has reached, for [stepid.Step.Made]

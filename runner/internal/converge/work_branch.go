@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // expansion is the work that a branch stands for, given one result.
@@ -62,7 +63,9 @@ func (it *item) expand(r program.Result) *expansion {
 	fleet := it.host.fleet
 	e := &expansion{result: r, localChanges: fleet.local.count.Load(), keepingCalls: fleet.keepingCalls.Load()}
 	e.err = fault.Protect(func() (err error) {
+		probes := it.handlerProbes()
 		made, err = it.step.Branch.Expand(r)
+		reviseProbes(probes)
 		return err
 	})
 	if !it.step.Branch.KeepsNothing {
@@ -84,6 +87,31 @@ func (it *item) expand(r program.Result) *expansion {
 	}
 	it.expansion = e
 	return e
+}
+
+// handlerProbes returns those of the open handlers that the branch's function may affect, through the data that
+// their actions point to.
+func (it *item) handlerProbes() map[*item]sh.Script {
+	if it.step.Branch.KeepsNothing {
+		return nil
+	}
+	probes := map[*item]sh.Script{}
+	for _, hd := range it.host.items {
+		if hd.step.Kind == program.Handler && hd.stage == it.stage && !hd.reported {
+			probes[hd] = hd.task.Probe()
+		}
+	}
+	return probes
+}
+
+// reviseProbes makes the shell replace those that are no longer the same.
+func reviseProbes(old map[*item]sh.Script) {
+	for it, probe := range old {
+		if it.task.Probe() != probe {
+			it.revision++
+			it.invalidate()
+		}
+	}
 }
 
 // settleBranch reports a branch that has no work to show: its function has failed, or

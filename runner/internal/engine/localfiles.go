@@ -139,6 +139,7 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 	c.readBaseline()
 	c.listed = c.all.With(c.rest)
 	c.all = maps.Clone(c.listed)
+	c.all.Add(outline.BuiltHandlers, c.run.started)
 	for _, branch := range c.branches {
 		c.all.Add(branch.Ran, c.run.started)
 	}
