@@ -30,11 +30,12 @@ func (p *Play) findConflicts() {
 			work[h.Name] = work[h.Name].with(h.Work, i)
 		}
 	}
-	var predictor secondrun.Predictor
+	var predictor, withCalls secondrun.Predictor
 	undone := map[string][]program.Undone{}
 	secrets := p.secretForms()
 	for _, host := range hosts {
 		undone[host] = p.warnOfConflicts(work[host], &predictor)
+		p.warnOfConflictingCalls(work[host], &withCalls)
 		p.warnOfIdleNotifiers(work[host], undone[host])
 		p.warnOfSecretsInUnits(work[host], secrets)
 	}
@@ -43,23 +44,52 @@ func (p *Play) findConflicts() {
 
 // warnOfConflicts returns the tasks that a second run does again, whether or not that is deliberate.
 func (p *Play) warnOfConflicts(all sequence, predictor *secondrun.Predictor) (undone []program.Undone) {
-	list := make([]tasks.Task, len(all))
-	for i, w := range all {
-		if w.alwaysReached() {
-			list[i] = w.Task
-		}
-	}
+	list := all.reached()
 	result := predictor.Predict(list)
 	for _, c := range result.Conflicts {
-		if earlier, later := all[c.Earlier], all[c.Later]; !all.isDeliberate(c) {
-			p.Warn("%s", warning.OverwrittenFile.Labelf("%s: %s undoes %s (%s), so no run leaves both in sync",
-				later.caller.Short(), later.Task, earlier.Task, earlier.caller.Short()))
-		}
+		p.warnOfConflict(all, c)
 	}
 	for _, i := range slices.Sorted(maps.Keys(result.Outputs)) {
 		undone = append(undone, program.Undone{Task: list[i], Output: result.Outputs[i]})
 	}
 	return undone
+}
+
+// warnOfConflictingCalls finds the conflicts that involve the call of a module. It has a prediction of its own, since
+// a simulation goes by the other one, and does not know what a call does to a file.
+func (p *Play) warnOfConflictingCalls(all sequence, predictor *secondrun.Predictor) {
+	list := all.reached()
+	isCall := map[int]bool{}
+	for i, t := range list {
+		if typed := typedCall(t); typed != nil {
+			list[i], isCall[i] = typed, true
+		}
+	}
+	if len(isCall) == 0 {
+		return
+	}
+	for _, c := range predictor.Predict(list).Conflicts {
+		if isCall[c.Earlier] || isCall[c.Later] {
+			p.warnOfConflict(all, c)
+		}
+	}
+}
+
+// typedCall returns a task that leaves a file as the call of a module does, or nil.
+func typedCall(t tasks.Task) tasks.Task {
+	if flow, ok := t.(program.Flow); ok && flow.Call != nil {
+		if standIn, ok := flow.Call.StandIn.(interface{ AsTyped() tasks.Task }); ok {
+			return standIn.AsTyped()
+		}
+	}
+	return nil
+}
+
+func (p *Play) warnOfConflict(all sequence, c secondrun.Conflict) {
+	if earlier, later := all[c.Earlier], all[c.Later]; !all.isDeliberate(c) {
+		p.Warn("%s", warning.OverwrittenFile.Labelf("%s: %s undoes %s (%s), so no run leaves both in sync",
+			later.caller.Short(), later.Task, earlier.Task, earlier.caller.Short()))
+	}
 }
 
 // sequence is a host's work in the order of a run.
@@ -75,6 +105,17 @@ func (s sequence) with(work []Work, stage int) sequence {
 		s = append(s, stagedWork{&work[i], stage})
 	}
 	return s
+}
+
+// reached returns the tasks, with nil for those that a run may not reach.
+func (s sequence) reached() []tasks.Task {
+	list := make([]tasks.Task, len(s))
+	for i, w := range s {
+		if w.alwaysReached() {
+			list[i] = w.Task
+		}
+	}
+	return list
 }
 
 // alwaysReached reports whether the work is a task that a run without failures does on its own host.
@@ -99,6 +140,9 @@ func (s sequence) isDeliberate(c secondrun.Conflict) bool {
 		return true
 	}
 	files := earlier.effects().Alters
+	if typed := typedCall(earlier.Task); typed != nil {
+		files = Work{Task: typed}.effects().Alters
+	}
 	return slices.ContainsFunc(s[c.Earlier+1:c.Later], func(w stagedWork) bool { return w.mayUse(files) })
 }
 

@@ -251,6 +251,7 @@ func (h *Host) expand(b *branch, r Result, stageTags []string) (work []Work, e p
 	}
 	if !b.cleansUp() {
 		p.warnOfConflicts(sequence{}.with(work, 0), &secondrun.Predictor{})
+		p.warnOfConflictingCalls(sequence{}.with(work, 0), &secondrun.Predictor{})
 	}
 	p.warnOfSecretsInUnits(sequence{}.with(work, 0), p.secretForms())
 	return work, e, h.expansionError(append(h.errs, p.faults.ErrorOrNil()), outer)

@@ -186,6 +186,9 @@ func (all *calls) standIn(s interp.Invocation, given *jinja.Dict) interp.StandIn
 	name := project.ShortName(s.Action)
 	stand := all.run.StandInFor(name)
 	stand.Title = titleOf(s)
+	if name == "copy" {
+		stand.Typed = typedCopy(given)
+	}
 	sum := sha256.New()
 	value.Node{Kind: value.List, Items: []value.Node{ansible.Written(s.Action), s.Args, s.Vars}}.At(value.Place{}).Fingerprint(sum)
 	stand.Key = fmt.Sprintf("%x", sum.Sum(nil))

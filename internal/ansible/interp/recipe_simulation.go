@@ -38,7 +38,12 @@ type StandIn struct {
 	Key   string // identifies all that the call is given
 
 	Always, Reads bool
+
+	Typed tasks.Task `digest:"-" definition:"-"` // it leaves a file as the call does; may be nil
 }
+
+// AsTyped lets a build compare the call with the other tasks of its file.
+func (s StandIn) AsTyped() tasks.Task { return s.Typed }
 
 // StandInFor returns a stand-in that behaves like a module, without its arguments.
 func (r *Run) StandInFor(name string) StandIn {
