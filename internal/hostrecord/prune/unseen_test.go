@@ -167,21 +167,28 @@ func (l *lab) afterResult(add func(*recipes.Host)) recipes.Recipe {
 	})
 }
 
-func TestTaskThatMovesIntoAWaitingFunctionKeepsItsFile(t *testing.T) {
-	l := newLab(t)
-	l.recipe = recipe(func(h *recipes.Host) { h.Do(l.content("moved"), l.content("dropped")) })
-	l.apply()
-	moved := filepath.Join(l.root, "moved")
-	l.recipe = recipe(func(h *recipes.Host) {
-		h.After(unknown(h).IgnoreFailure(), func(h *recipes.Host, r recipes.Result) error {
-			if r.Err != nil {
-				h.Do(file.Content{Path: moved, Body: "x", Mode: 0o644})
-			}
-			return nil
+func TestTaskThatMovesIntoAFunctionKeepsItsFile(t *testing.T) {
+	for name, source := range map[string]func(*recipes.Host) recipes.Step{
+		"that waits": unknown,
+		"that runs":  func(h *recipes.Host) recipes.Step { return h.Task(command.Read{Name: "read", Script: "true"}) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t)
+			l.recipe = recipe(func(h *recipes.Host) { h.Do(l.content("moved"), l.content("dropped")) })
+			l.apply()
+			moved := filepath.Join(l.root, "moved")
+			l.recipe = recipe(func(h *recipes.Host) {
+				h.After(source(h).IgnoreFailure(), func(h *recipes.Host, r recipes.Result) error {
+					if r.Err != nil {
+						h.Do(file.Content{Path: moved, Body: "x", Mode: 0o644})
+					}
+					return nil
+				})
+			})
+			l.expect("listed", l.listed(), "dropped")
+			l.expect("pruned", l.pruned(), "dropped")
 		})
-	})
-	l.expect("listed", l.listed(), "dropped")
-	l.expect("pruned", l.pruned(), "dropped")
+	}
 }
 
 func TestLeftoverBesideUnseenWorkCanBePicked(t *testing.T) {

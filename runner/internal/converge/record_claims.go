@@ -186,9 +186,8 @@ func withoutRepeats(found []Leftovers) (all []Leftovers) {
 // description is a host's part of the search for leftovers. Flows add to it as they run. The tasks of a
 // recipe are known in advance, so they are added at the end, whether or not they have run.
 type description struct {
-	work    []*item            // of all its stages
-	guessed []prune.Key        // of the tasks that a waiting branch may add
-	of      *prune.Description // nil until it is needed
+	work []*item            // of all its stages
+	of   *prune.Description // nil until it is needed
 }
 
 // get returns the description of h, and makes h an owner of claims. It returns nil if the run wants none.
@@ -224,6 +223,9 @@ func (d *description) finish(h *Host) *prune.Description {
 	}
 	for _, it := range descendants(d.work) {
 		isSkipped := !it.reported || it.result.Skipped || it.result.Err != nil
+		if it.step.Kind == program.After {
+			d.addLikelyTasks(it)
+		}
 		switch {
 		case it.step.Kind == program.Stream && isSkipped:
 			d.of.Doubt(prune.Interpreted)
@@ -235,7 +237,6 @@ func (d *description) finish(h *Host) *prune.Description {
 			d.addTask(it)
 		}
 	}
-	d.of.Doubt(d.guessed...)
 	return d.of
 }
 
@@ -247,8 +248,12 @@ func (it *item) hidesWork() bool {
 	return it.step.Kind == program.Stream && it.lazy && it.unknown
 }
 
-// guess notes a task that a waiting branch adds for some result. Its claims may be from before it was in the branch.
-func (d *description) guess(s *program.Step) { d.guessed = append(d.guessed, keyOf(s)) }
+// addLikelyTasks keeps the files of the tasks that a branch has for other results. Their claims may be from before they were in it.
+func (d *description) addLikelyTasks(branch *item) {
+	for _, s := range branch.host.likelySteps(branch.step.Branch) {
+		d.of.Doubt(keyOf(s))
+	}
+}
 
 func keyOf(s *program.Step) prune.Key { return prune.KeyOf("recipe", s.Title) }
 

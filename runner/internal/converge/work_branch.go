@@ -137,22 +137,31 @@ func (it *item) declareBranchEffects() {
 		}
 		return
 	}
+	for _, s := range it.host.likelySteps(it.step.Branch) {
+		if s.Task != nil && s.Marker == nil {
+			step := *s
+			step.Title = it.step.Title
+			(&item{step: &step, task: s.Task, host: it.host, owner: it.owner}).declareEffects(false)
+		}
+	}
+}
+
+// likelySteps returns the work of a branch for a result that is changed, ok or failed. It has none if the function
+// might keep those.
+func (h *Host) likelySteps(b *program.Branch) (all []*program.Step) {
+	if !b.KeepsNothing {
+		return nil
+	}
 	for _, r := range []program.Result{{Changed: true}, {}, {Err: errors.New("it has failed"), Status: 1}} {
 		var made program.Expansion
 		_ = fault.Protect(func() (err error) { // the real result may well do
-			made, err = it.step.Branch.Expand(r)
+			made, err = b.Expand(r)
 			return err
 		})
-		it.host.fleet.conceal(made.Secrets...)
-		for s := range program.Walk(made.Steps...) {
-			it.host.description.guess(s)
-			if s.Task != nil && s.Marker == nil {
-				step := *s
-				step.Title = it.step.Title
-				(&item{step: &step, task: s.Task, host: it.host, owner: it.owner}).declareEffects(false)
-			}
-		}
+		h.fleet.conceal(made.Secrets...)
+		all = slices.AppendSeq(all, program.Walk(made.Steps...))
 	}
+	return all
 }
 
 // settleBlock reports, in check mode, that a block's rescue waits for the changes that
