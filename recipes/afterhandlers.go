@@ -10,8 +10,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// A run copies the name and the action of each handler before it starts. So a function of [Host.After] may change
-// the data that an action points to, but must not replace either.
+// A run has arranged its handlers before it calls a function of [Host.After]. Only a recipe's action is read later, so
+// any other change of a handler would be lost, and fails the function instead.
 
 // handlerCopies has the handlers of a host as they were before a call of such a function.
 type handlerCopies map[*Handler]Handler
@@ -24,33 +24,32 @@ func copyHandlers(all []*Handler) handlerCopies {
 	return copies
 }
 
-// isReplaced reports whether the function has given a handler another name or action.
-func (c handlerCopies) isReplaced(hd *Handler) bool {
-	return hd.Name != c[hd].Name || !equalActions(hd.Action, c[hd].Action)
+// checkChangedHandlers follows the function of a branch. Declared has the handlers from before that.
+func (h *Host) checkChangedHandlers(b *branch, declared []*Handler, before handlerCopies) {
+	for _, hd := range declared {
+		old := before[hd]
+		hasNewAction := !equalActions(hd.Action, old.Action)
+		if holder, ok := hd.Action.(tasks.Secretive); ok && hasNewAction {
+			h.Conceal(holder.Secrets()...)
+		}
+		hasNewRolling := hd.Rolling != old.Rolling && stepid.Of(hd.Rolling).Sum() != stepid.Of(old.Rolling).Sum()
+		isMoved := hd.Name != old.Name || hasNewRolling || !slices.Contains(h.Handlers, hd)
+		if isMoved || hasNewAction && h.hasFixedAction(old) {
+			h.addErrorAt(b.caller, fmt.Errorf("a function of After has changed the handler %q, but the run has already arranged it; "+
+				"declare a handler for each case outside After, and notify the right one", old.Name))
+		}
+	}
+}
+
+// hasFixedAction reports whether the run has made a task of a playbook from the handler.
+func (h *Host) hasFixedAction(hd Handler) bool {
+	_, inYAML := hd.Action.(program.YAMLAction)
+	return inYAML || program.BuildOf(h.play.Context()).InPlaybook
 }
 
 // equalActions is like [sameAction], but also holds for two copies of an action that has a function.
 func equalActions(a, b tasks.Action) bool {
 	return sameAction(a, b) || reflect.TypeOf(a) == reflect.TypeOf(b) && stepid.Of(a).Sum() == stepid.Of(b).Sum()
-}
-
-// restore takes back what the function has replaced, since its result may only have been a guess.
-func (c handlerCopies) restore() {
-	for hd, old := range c {
-		if c.isReplaced(hd) {
-			*hd = old
-		}
-	}
-}
-
-// refuseReplacedHandlers follows the function of a branch. Declared has the handlers from before that.
-func (h *Host) refuseReplacedHandlers(b *branch, declared []*Handler, before handlerCopies) {
-	for _, hd := range declared {
-		if before.isReplaced(hd) || !slices.Contains(h.Handlers, hd) {
-			h.addErrorAt(b.caller, fmt.Errorf("a function of After has changed the handler %q, but the run already has its name and action; "+
-				"declare a handler for each action outside After, and notify the right one", before[hd].Name))
-		}
-	}
 }
 
 // noteBuiltHandlers precedes each call of such a function. The first in a run sets [program.Outline.BuiltHandlers].
@@ -63,8 +62,7 @@ func (p *Play) noteBuiltHandlers() {
 	for _, s := range p.Stages {
 		for _, h := range s.Hosts {
 			for _, hd := range h.Handlers {
-				step := stepid.Step{Host: h.Name, Title: hd.marker().String(), Line: h.callerOf(hd).Short(), Content: stepid.Of(hd.Name, hd.Action)}
-				outline.BuiltHandlers = append(outline.BuiltHandlers, step)
+				outline.BuiltHandlers = append(outline.BuiltHandlers, h.stepOf(hd))
 			}
 		}
 	}

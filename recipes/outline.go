@@ -124,8 +124,7 @@ func (h *Host) outline(stageTags []string) (steps []stepid.Step, named []*option
 		steps = append(steps, s)
 	}
 	for _, hd := range h.Handlers {
-		s := stepid.Step{Host: h.Name, Stage: h.within, Title: hd.marker().String(), Line: h.callerOf(hd).Short()}
-		s.Content = stepid.Of(hd.Name, hd.Action)
+		s := h.stepOf(hd)
 		d := h.declarationOf(hd)
 		s.YAMLLine = d.inYAML.Short()
 		s.ForRescue = h.onlyRescuesNotify(hd)
@@ -133,6 +132,11 @@ func (h *Host) outline(stageTags []string) (steps []stepid.Step, named []*option
 		steps = append(steps, s)
 	}
 	return steps, named
+}
+
+// stepOf returns what identifies a handler in another build.
+func (h *Host) stepOf(hd *Handler) stepid.Step {
+	return stepid.Step{Host: h.Name, Stage: h.within, Title: hd.marker().String(), Line: h.callerOf(hd).Short(), Content: stepid.Of(hd.Name, hd.Action)}
 }
 
 // onlyRescuesNotify implements [stepid.Step.ForRescue].

@@ -41,9 +41,9 @@ func resultOf(s Step, r program.Result) (Result, error) {
 //
 // The function should be pure, since hrun may call it more than once. If its source shows that
 // it is, hrun also calls it with results that it only expects, to save round trips. It calls
-// one at a time. The function may notify the host's handlers, but not declare new ones, replace
-// their names or actions, ask for new facts, or add stages or work for another host. In check mode,
-// the work is reported as waiting if the result depends on a change that has not been made.
+// one at a time. The function may notify the host's handlers, but not declare or rename one, ask
+// for new facts, or add stages or work for another host. In check mode, the work is reported as
+// waiting if the result depends on a change that has not been made.
 //
 // The zero Step is Skipped. A step of an earlier stage that runs once has the result of the host that ran it, which is
 // passed on as by [Play.Result].
@@ -210,7 +210,6 @@ func (h *Host) expand(b *branch, r Result, stageTags []string) (work []Work, e p
 	defer p.expansion.Unlock()
 	p.noteBuiltHandlers()
 	copies := copyHandlers(h.Handlers)
-	defer copies.restore()
 	defer program.Reopen(p.Context(), h)()
 	state, outer, handlers, rolling, frame := h.draft, h.Work, h.Handlers, h.Rolling, h.frame
 	faults, needs, warnings, secrets := p.faults, p.asked.needs, p.Warnings, len(p.Concealed())
@@ -226,7 +225,7 @@ func (h *Host) expand(b *branch, r Result, stageTags []string) (work []Work, e p
 	h.addWork(func() error {
 		return p.running.call(h, true, func() error { return b.then(h, r) })
 	})
-	h.refuseReplacedHandlers(b, handlers, copies)
+	h.checkChangedHandlers(b, handlers, copies)
 	h.dropRolling()
 	h.merge()
 	h.checkHandlers()

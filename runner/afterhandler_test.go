@@ -39,12 +39,15 @@ func TestAfterThatChangesAHandler(t *testing.T) {
 		paid   string
 		change func(*recipes.Host, *recipes.Handler, logWord)
 		logged string // empty if the run fails
+
+		onlyInRecipe bool
 	}{
 		"nothing":         {change: func(*recipes.Host, *recipes.Handler, logWord) {}, logged: "old\n"},
 		"an equal action": {change: func(_ *recipes.Host, hd *recipes.Handler, a logWord) { hd.Action = a.with("old") }, logged: "old\n"},
 		"a map":           {change: func(_ *recipes.Host, _ *recipes.Handler, a logWord) { a.Settings["word"] = "new" }, logged: "new\n"},
 		"what Paid tests": {paid: "true", change: func(_ *recipes.Host, _ *recipes.Handler, a logWord) { a.Settings["paid"] = "false" }, logged: "old\n"},
-		"the action":      {change: func(_ *recipes.Host, hd *recipes.Handler, a logWord) { hd.Action = a.with("new") }},
+		"the action":      {change: func(_ *recipes.Host, hd *recipes.Handler, a logWord) { hd.Action = a.with("new") }, logged: "new\n", onlyInRecipe: true},
+		"the update":      {change: func(_ *recipes.Host, hd *recipes.Handler, _ logWord) { hd.Rolling = &recipes.Rolling{Name: "web"} }},
 		"the name":        {change: func(_ *recipes.Host, hd *recipes.Handler, _ logWord) { hd.Name = "other" }},
 		"the list": {change: func(h *recipes.Host, hd *recipes.Handler, a logWord) {
 			h.Handlers[slices.Index(h.Handlers, hd)] = &recipes.Handler{Name: "log", Action: a.with("new")}
@@ -68,15 +71,42 @@ func TestAfterThatChangesAHandler(t *testing.T) {
 					return nil
 				})
 				err := applyRoleLocally(t, dir, role, inPlaybook)
-				logged, _ := os.ReadFile(dir + "/log")
-				if string(logged) != c.logged {
-					t.Errorf("the handler has logged %q, want %q", logged, c.logged)
+				want := c.logged
+				if inPlaybook && c.onlyInRecipe {
+					want = ""
 				}
-				if got := fmt.Sprint(err); c.logged != "" && err != nil || c.logged == "" && !strings.Contains(got, refusal) {
+				logged, _ := os.ReadFile(dir + "/log")
+				if string(logged) != want {
+					t.Errorf("the handler has logged %q, want %q", logged, want)
+				}
+				if got := fmt.Sprint(err); want != "" && err != nil || want == "" && !strings.Contains(got, refusal) {
 					t.Errorf("the run has ended with %s", got)
 				}
 			})
 		}
+	}
+}
+
+func TestActionThatAfterMakesFromAResult(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	role := recipes.RoleFunc(func(h *recipes.Host) error {
+		hd := h.Handler("log", command.Action{Script: "false"})
+		h.Task(file.Content{Path: dir + "/conf", Body: "x"}).Notify(hd)
+		read := h.Task(command.Read{Name: "word", Script: "printf %s%s hunter2 hunter2"})
+		h.After(read, func(_ *recipes.Host, r recipes.Result) error {
+			hd.Action = command.Action{
+				Script:            `echo "$WORD" | tee ` + sh.Word(dir+"/log") + " >&2; false",
+				SecretEnvironment: map[string]sh.Secret{"WORD": sh.NewSecret(r.Stdout)},
+			}
+			return nil
+		})
+		return nil
+	})
+	err := applyRoleLocally(t, dir, role, false)
+	logged, _ := os.ReadFile(dir + "/log")
+	if got := fmt.Sprint(err); string(logged) != "hunter2hunter2\n" || !strings.Contains(got, sh.Masked) || strings.Contains(got, "hunter2hunter2") {
+		t.Errorf("the handler has logged %q, and the run has ended with %s", logged, got)
 	}
 }
 

@@ -47,6 +47,8 @@ type Build struct {
 	// StepTags, if not nil, is filled when the stages are lowered.
 	StepTags StepTags
 
+	InPlaybook bool // it builds a Go role that a playbook calls
+
 	// Adding, if not nil, is called before a host gets more work.
 	Adding func(Caller)
 

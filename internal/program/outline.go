@@ -57,8 +57,8 @@ type Outline struct {
 
 	SecondRun map[string][]Undone // by host
 
-	// BuiltHandlers are from before the run's first call of a function of After, which may change the data that
-	// their actions point to. It is nil until then.
+	// BuiltHandlers are from before the run's first call of a function of After, which may change their
+	// actions. It is nil until then.
 	BuiltHandlers []stepid.Step
 
 	Setters []*Setter

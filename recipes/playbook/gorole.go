@@ -155,6 +155,7 @@ func (b *building) run(a interp.Arrival, role recipes.Role, secrets recipes.Secr
 		if a.Lenient {
 			build.Order = nil
 		}
+		build.InPlaybook = true
 		build.Adding = b.noteAssigned
 		build.Listing = build.Listing || a.Lenient
 	})
