@@ -447,3 +447,23 @@ func TestControlNodeAndItsHostAreOneRun(t *testing.T) {
 		})
 	}
 }
+
+// Such a result is reported while the round trip of the changes is still under way.
+func TestResultThatIsReadBetweenChanges(t *testing.T) {
+	t.Parallel()
+	l := members(t)
+	var got recipes.Result
+	_, err := l.apply(t.Context(), runner.Options{}, func(p *recipes.Play) error {
+		var read recipes.Step
+		p.Stage("read", l.host[:1], asRole(func(h *recipes.Host) {
+			h.Do(l.word("a", "before", "1"))
+			read = h.Task(command.Read{Name: "members", Script: l.readMembers()})
+			h.Do(l.word("a", "after", "1"))
+		}))
+		got, _ = p.Result(read)
+		return nil
+	})
+	if err != nil || got.Stdout != "root" {
+		t.Errorf("%+v: %v", got, err)
+	}
+}

@@ -25,8 +25,10 @@ type Session struct {
 	lock lockState
 	kept []*Session // the login's other accounts; see [Session.Redirect]
 
-	locks  map[Account]lockHistory
 	pinned bool // see [Session.Pin]
+
+	locksMu sync.Mutex // a writer holds both this and mu
+	locks   map[Account]lockHistory
 }
 
 // account is what a session has as one user.

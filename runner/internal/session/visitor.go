@@ -61,9 +61,10 @@ type visit struct {
 }
 
 // ViewLock returns what the session knows of an account's lock now. See also [Config.Look].
+// Unlike other methods, it may be called during a round trip.
 func (s *Session) ViewLock(in Account) LockView {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+	s.locksMu.Lock()
+	defer s.locksMu.Unlock()
 	return LockView{at: time.Now(), sighting: s.locks[in].latest}
 }
 
@@ -106,6 +107,8 @@ func (s *Session) noteVisitors(refused bool) {
 	} else {
 		history.latest.visitors = found
 	}
+	s.locksMu.Lock()
+	defer s.locksMu.Unlock()
 	if s.locks == nil {
 		s.locks = map[Account]lockHistory{}
 	}
