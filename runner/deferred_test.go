@@ -239,3 +239,62 @@ func TestLateTaskOwesItsHandlers(t *testing.T) {
 		t.Errorf("%v %v %s", err, got, l.read("a", "log"))
 	}
 }
+
+// copying has a host copy one of its files to another, as they are when it gets there.
+func (l *lab) copying(h *recipes.Host, from, to string) {
+	content := facts.Fact[string]{
+		Name:  from,
+		Probe: sh.Cmd("cat", l.path(h.Name, from)),
+		Parse: func(printed string) (string, error) { return strings.TrimSpace(printed), nil },
+	}
+	facts.Use(h, content, h.Host, "copy to "+to, func(word string) (tasks.Task, error) { return l.word(h.Name, to, word), nil })
+}
+
+func TestDeferredTaskSeesTheEarlierWorkOfItsHost(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		first func(*lab, *recipes.Host)
+		isNew bool // the first task creates the file
+	}{
+		"a deferred task":            {first: func(l *lab, h *recipes.Host) { l.copying(h, "source", "first") }},
+		"a deferred task's new file": {first: func(l *lab, h *recipes.Host) { l.copying(h, "source", "first") }, isNew: true},
+		"a task in a rolling update": {first: func(l *lab, h *recipes.Host) {
+			h.RollingUpdate(&recipes.Rolling{Name: "web"})
+			h.Do(l.word("a", "first", "new"))
+		}},
+		"the hook of a rolling update": {first: func(l *lab, h *recipes.Host) {
+			h.RollingUpdate(&recipes.Rolling{Name: "web", Before: []tasks.Task{l.word("a", "first", "new")}})
+			h.Do(l.word("a", "other", "x"))
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			l := newLab(t, "a")
+			l.write("a", "source", "new\n")
+			l.write("a", "second", "old\n")
+			l.write("a", "third", "old\n")
+			if !c.isNew {
+				l.write("a", "first", "old\n")
+			}
+			site := func(p *recipes.Play) error {
+				return p.On("a", asRole(func(h *recipes.Host) {
+					c.first(l, h)
+					l.copying(h, "first", "second")
+					l.copying(h, "second", "third")
+				}))
+			}
+			rec, _, err := l.runRecipe(true, site)
+			if got := rec.find("copy to third").Result; err != nil || got != "waiting" {
+				t.Errorf("the check has the last task as %s: %v", got, err)
+			}
+			_, _, err = l.runRecipe(false, site)
+			if got := l.read("a", "third"); err != nil || got != "new\n" {
+				t.Errorf("the last task has written %q: %v", got, err)
+			}
+			_, counts, err := l.runRecipe(false, site)
+			if err != nil || counts["a"][1] != 0 {
+				t.Errorf("second run: %v %v", counts, err)
+			}
+		})
+	}
+}

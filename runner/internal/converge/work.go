@@ -106,7 +106,7 @@ func (h *Host) advance(ctx context.Context, w *remainingWork, all []*item) error
 	case it.step.Kind == program.Stream: // it starts next
 		return nil
 	case it.deferred():
-		return resolveAll(ctx, h, leading(w.chain, (*item).deferred))
+		return resolveAll(ctx, h, leading(w.chain, (*item).deferred), all)
 	}
 	return it.delegate(ctx)
 }

@@ -21,9 +21,9 @@ import (
 // Invariant: the task is built only after the host's earlier work, and the secrets among the answers are masked
 // before anything is reported. In a check, it waits if a planned change may supply a missing answer.
 
-// resolveAll builds the tasks of consecutive deferred items. Unless it returns an
-// error, each of them is then resolved or reported.
-func resolveAll(ctx context.Context, h *Host, items []*item) error {
+// resolveAll builds the tasks of consecutive deferred items, which come next among all. Unless it returns an
+// error, at least the first is then resolved or reported.
+func resolveAll(ctx context.Context, h *Host, items, all []*item) error {
 	answers := ask(ctx, h, items)
 	if err := ctx.Err(); err != nil {
 		return err
@@ -32,6 +32,10 @@ func resolveAll(ctx context.Context, h *Host, items []*item) error {
 		err := it.resolve(answers[i])
 		if err == nil {
 			continue
+		}
+		dropped, probeErr := dropEarlyAnswers(ctx, h, items[:i+1], all)
+		if dropped || probeErr != nil {
+			return probeErr
 		}
 		if err := h.converge(ctx, items[:i]); err != nil { // they come first, and may be the fix
 			return err
@@ -42,7 +46,44 @@ func resolveAll(ctx context.Context, h *Host, items []*item) error {
 		}
 		it.postpone(p.err)
 	}
-	return nil
+	_, err := dropEarlyAnswers(ctx, h, items, all)
+	return err
+}
+
+// dropEarlyAnswers takes items that have asked their hosts together. If one has asked the host's own machine, and
+// an earlier one may change that, it defers them again from there on.
+func dropEarlyAnswers(ctx context.Context, h *Host, items, all []*item) (dropped bool, err error) {
+	items = slices.DeleteFunc(slices.Clone(items), func(it *item) bool { return it.reported })
+	if len(items) < 2 || !slices.ContainsFunc(items[1:], (*item).asksOwnMachine) {
+		return false, nil
+	}
+	w := h.remaining(all)
+	_, err = h.observeAhead(ctx, w.chain, w.beyond) // the next step would make this round trip
+	mayChange := false
+	for i, it := range items {
+		if mayChange && it.asksOwnMachine() {
+			deferAgain(items[i:])
+			return true, err
+		}
+		mayChange = mayChange || err != nil || it.seen == nil || !it.plan().settled()
+	}
+	return false, err
+}
+
+func (it *item) asksOwnMachine() bool {
+	return slices.ContainsFunc(it.step.Query.From, func(from inventory.Host) bool {
+		return from.Name == it.host.Name || machineOf(from) == it.host.machine()
+	})
+}
+
+// deferAgain drops the tasks that the open ones among some items have built.
+func deferAgain(items []*item) {
+	for _, it := range items {
+		if it.step.Query != nil && !it.reported {
+			it.task = nil
+			it.invalidate()
+		}
+	}
 }
 
 // resolve builds a deferred task from the answers.

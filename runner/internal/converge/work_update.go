@@ -186,8 +186,14 @@ func (u *Update) Apply(ctx context.Context) {
 			return
 		}
 	}
-	u.host.do(ctx, u.part.work)
+	u.doWork(ctx)
 	u.finish(ctx)
+}
+
+// doWork builds the deferred tasks again, since [Update.probe] has done that before any change.
+func (u *Update) doWork(ctx context.Context) {
+	deferAgain(descendants(u.part.work))
+	u.host.do(ctx, u.part.work)
 }
 
 // confirm reports whether the update is still due after those of other hosts. A task
@@ -266,7 +272,7 @@ func (u *Update) StartIdle(ctx context.Context) {
 			it.notify = slices.DeleteFunc(it.notify, program.Marker.IsUpdate)
 		}
 	}
-	u.host.do(ctx, u.part.work)
+	u.doWork(ctx)
 }
 
 // FinishIdle completes the update once all idle hosts have done their work.
@@ -303,7 +309,7 @@ func (u *Update) check(ctx context.Context) {
 	if idle {
 		u.StartIdle(ctx)
 	} else {
-		h.do(ctx, p.work)
+		u.doWork(ctx)
 	}
 	switch {
 	case h.Failed() || ctx.Err() != nil:
