@@ -16,11 +16,13 @@ type form struct {
 	heading             *regexp.Regexp // nil for brackets
 	ignoreCase          bool
 	trailing            string // characters that start a comment after a value
+
+	shell evidence // that a shell reads the file
 }
 
 // form returns the file's syntax. Heading must be a valid pattern.
 func (s Settings) form() form {
-	f := form{cmp.Or(s.Separator, "="), cmp.Or(s.Comments, "#;"), nil, s.IgnoreCase, ""}
+	f := form{separator: cmp.Or(s.Separator, "="), comments: cmp.Or(s.Comments, "#;"), ignoreCase: s.IgnoreCase, shell: s.shell()}
 	switch {
 	case s.NoTrailingComments, strings.Contains(s.Path, "/systemd/"), strings.HasSuffix(s.Path, ".properties"):
 	case f.blank():

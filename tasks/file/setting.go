@@ -1,9 +1,12 @@
 package file
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/hrun-dev/hrun/tasks/internal/text"
 )
 
 // Setting is one key of [Settings] and its value.
@@ -24,19 +27,27 @@ type found struct {
 	perhaps   map[int]bool // those followed only by indented lines that look like settings
 	unclear   int          // a line that may be this setting or continue the previous one, or -1
 	commented int          // the first comment that holds the key, or -1
+	overrides int          // the last line of shell that sets another value on a condition, or -1
 	end       int          // index for a new line, or -1 if the section does not exist
 }
 
 // find looks for the setting.
 func (f form) find(lines []string, w Setting) found {
-	r := found{partly: map[int]bool{}, perhaps: map[int]bool{}, unclear: -1, commented: -1, end: -1}
+	r := found{partly: map[int]bool{}, perhaps: map[int]bool{}, unclear: -1, commented: -1, overrides: -1, end: -1}
 	if w.Section == "" {
 		r.end = 0
 	}
 	belong := f.belong(lines)
 	section, headed, last := "", false, -1
+	firstTest := -1 // the first line such as "[ -f x ] && . x", which is no heading
 	for i, line := range lines {
 		name, heading := f.section(line)
+		if heading && belong[i] == apart && f.shell == certain && shellTest().MatchString(line) {
+			heading = false
+			if firstTest < 0 && !headed {
+				firstTest = cmp.Or(r.end, i)
+			}
+		}
 		if heading && belong[i] == apart {
 			if !headed && r.end == 0 {
 				r.end = i
@@ -57,29 +68,42 @@ func (f form) find(lines []string, w Setting) found {
 			} else {
 				r.partly[last] = true
 			}
-			if ours && (belong[i] != joined || f.blank()) && r.unclear < 0 {
+			if ours && (belong[i] != joined || f.blank()) && r.unclear < 0 && firstTest < 0 {
 				r.unclear = i
 			}
-			if r.commented >= r.end {
+			if r.commented >= r.end && firstTest < 0 {
 				r.commented = -1 // uncommenting it would split the previous setting
 			}
 			r.end = i + 1
 			continue
 		}
 		if held, ok := f.uncommented(line); ok {
-			if key, _, at := f.split(held, ""); at >= 0 && f.fold(key) == f.fold(w.Key) && r.commented < 0 {
+			if key, _, at := f.split(held, ""); at >= 0 && f.fold(key) == f.fold(w.Key) && r.commented < 0 && firstTest < 0 {
 				r.commented = i
 			}
 			continue
 		}
 		r.end, last = i+1, i
-		if ours {
+		c, shared := f.share(line, w)
+		if shared && c.conditional && !ours {
+			if !c.has(w.Value) || w.Absent {
+				r.overrides = i
+			}
+			continue
+		}
+		if firstTest >= 0 && (text.Indent(line) != "" || refersTo(line, w.Key)) {
+			continue // it is part of a block, or builds on the setting
+		}
+		if ours || shared {
 			r.set = append(r.set, i)
 			r.partly[i] = continued(line)
 		}
 	}
 	if w.Section == "" && !headed {
 		r.end = len(lines)
+	}
+	if firstTest >= 0 {
+		r.end = firstTest // the test may need the setting, or end the script
 	}
 	return r
 }
@@ -112,10 +136,14 @@ func (f form) indent(lines []string, at int) string {
 func (f form) best(lines []string, set []int, w Setting) int {
 	rank := func(i int) (n int) {
 		a := f.read(lines[i], w.Key)
-		if a.export == "" {
+		exported, correct := a.export != "", a.has(w.Value)
+		if c, shared := f.share(lines[i], w); shared {
+			exported, correct = c.exported, c.has(w.Value)
+		}
+		if !exported {
 			n += 2
 		}
-		if !a.has(w.Value) {
+		if !correct {
 			n++
 		}
 		return n
@@ -123,9 +151,11 @@ func (f form) best(lines []string, set []int, w Setting) int {
 	return slices.MinFunc(set, func(i, j int) int { return rank(i) - rank(j) })
 }
 
-// set returns the lines with the setting applied.
-func (f form) set(old []string, w Setting, uncomment bool) ([]string, error) {
-	lines := slices.Clone(old)
+// set returns the lines with the setting applied, and a warning if that may
+// have removed more than its value.
+func (f form) set(old []string, w Setting, uncomment bool) (lines []string, warning string, err error) {
+	lines = slices.Clone(old)
+	f.shell = f.weigh(lines, w)
 	r := f.find(lines, w)
 	keep := -1
 	if !w.Absent && len(r.set) > 0 {
@@ -133,12 +163,23 @@ func (f form) set(old []string, w Setting, uncomment bool) ([]string, error) {
 	}
 	for _, i := range slices.Backward(r.set) {
 		a := f.read(lines[i], w.Key)
+		c, shared := f.share(lines[i], w)
+		correct := a.has(w.Value) && !shared || shared && c.has(w.Value) && c.alone
+		if !shared && (i != keep || !correct) && f.doubts(a, w) {
+			warning = fmt.Sprintf("all that follows %s= on line %d counts as its value; if a shell reads the file, that drops other variables or commands, so give them lines of their own", w.Key, i+1)
+		}
 		switch {
-		case r.partly[i], r.perhaps[i] && (i != keep || !a.has(w.Value) || a.value == ""):
-			return nil, fmt.Errorf("line %d, %q, continues on the next line and cannot be changed safely; join the lines first", i+1, lines[i])
-		case i == keep && a.has(w.Value):
+		case r.partly[i], r.perhaps[i] && (i != keep || !correct || a.value == ""):
+			return nil, "", fmt.Errorf("line %d, %q, continues on the next line and cannot be changed safely; join the lines first", i+1, lines[i])
+		case i == keep && correct:
+		case shared && (!c.alone || i != keep && !c.removable):
+			return nil, "", fmt.Errorf("line %d, %q, has other shell commands and cannot be changed safely; give %s a line of its own, or quote its value", i+1, lines[i], w.Key)
+		case shared && i == keep:
+			lines[i] = c.with(w.Value)
+		case shared:
+			lines = slices.Replace(lines, i, i+1, c.without()...)
 		case a.among(w.Key):
-			return nil, fmt.Errorf("line %d, %q, sets several variables and cannot be changed safely; give %s a line of its own", i+1, lines[i], w.Key)
+			return nil, "", fmt.Errorf("line %d, %q, sets several variables and cannot be changed safely; give %s a line of its own", i+1, lines[i], w.Key)
 		case i == keep:
 			lines[i] = like(lines[i], f.replace(a, w))
 		default:
@@ -160,7 +201,10 @@ func (f form) set(old []string, w Setting, uncomment bool) ([]string, error) {
 		lines = insertAt(lines, len(lines), f.title(w.Section), f.line(w))
 	}
 	if i := r.unclear; i >= 0 && !slices.Equal(lines, old) {
-		return nil, fmt.Errorf("line %d, %q, may continue the previous setting: if it is a separate setting, indent it like that one; otherwise join the two lines", i+1, old[i])
+		return nil, "", fmt.Errorf("line %d, %q, may continue the previous setting: if it is a separate setting, indent it like that one; otherwise join the two lines", i+1, old[i])
 	}
-	return lines, nil
+	if after := f.find(lines, w); after.overrides >= 0 && (len(after.set) == 0 || after.overrides > after.set[0]) {
+		return nil, "", fmt.Errorf("the line %q sets %s on a condition and cannot be changed safely; edit it with file.Line or file.Replace", lines[after.overrides], w.Key)
+	}
+	return lines, warning, nil
 }

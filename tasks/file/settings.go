@@ -1,6 +1,7 @@
 package file
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -37,6 +38,20 @@ import (
 // backslash, inside shell quotes or brackets, or through indentation in many
 // INI files. The task never changes such a setting, or a line that may be part
 // of one: Plan returns an error that names the line.
+//
+// To a shell, "A=1; B=2" and "A=1 B=2" set two variables; to most other
+// programs, they set one. A file counts as shell if it has a name such as *.sh
+// or .profile, a "#!" line, an "export" of the key, or a line such as ". file",
+// "if ...; then" or "[ ... ] && ...". The task then changes or removes only the
+// key's own assignment. It refuses "A=1 command" and "export A=1 B=2", and a
+// line such as "[ -f x ] && A=1" that may override the setting. It leaves one
+// that builds on the setting, such as `[ -z "$A" ] && A=1`.
+//
+// A file in /etc/default, /etc/sysconfig or /etc/conf.d, or one that exports
+// only other keys, may not be for a shell, so only a list of variables in
+// capitals is taken apart there. In any other file, "A=1 B=2" is ambiguous: it
+// is replaced whole, with a warning if the names are in capitals. No line is
+// taken apart with NoTrailingComments, or if Value is not one word of shell.
 type Settings struct {
 	Path     string    // absolute
 	Settings []Setting // at least one, no key twice
@@ -128,36 +143,44 @@ func (s Settings) Probe() sh.Script { return s.text().Probe() }
 func (s Settings) Question() tasks.Question { return s.text().Question() }
 
 // Plan compares the current content with the edited content. It returns an
-// error for a setting that spans lines.
+// error for a setting that spans lines, or is part of a shell command.
 func (s Settings) Plan(got string) (tasks.Change, error) {
 	if err := s.Validate(); err != nil {
 		return tasks.Change{}, err
 	}
-	return s.text().planLines(got, s.rewrite)
+	var warning string
+	c, err := s.text().planLines(got, func(old string) (text string, err error) {
+		text, warning, err = s.rewrite(old)
+		return text, err
+	})
+	if warning != "" {
+		c.Warning = s.Path + ": " + warning
+	}
+	return c, err
 }
 
 // Sample simulates an empty file, or a missing one if the task allows that.
 func (s Settings) Sample() (before, after string) {
 	x := s.text()
-	text, err := s.rewrite("")
+	text, _, err := s.rewrite("")
 	if err != nil || text == "" {
 		return x.blank(), x.blank()
 	}
 	return x.blank(), x.Prints(text)
 }
 
-func (s Settings) rewrite(old string) (string, error) {
+func (s Settings) rewrite(old string) (text, warning string, err error) {
 	lines := linesOf(old)
 	f := s.form()
 	for _, w := range s.Settings {
-		changed, err := f.set(lines, w, s.Uncomment)
+		changed, doubt, err := f.set(lines, w, s.Uncomment)
 		if err != nil {
-			return "", err
+			return "", "", err
 		}
-		lines = changed
+		lines, warning = changed, cmp.Or(warning, doubt)
 	}
 	if slices.Equal(lines, linesOf(old)) {
-		return old, nil // with or without a final newline
+		return old, "", nil // with or without a final newline
 	}
-	return joinLines(lines), nil
+	return joinLines(lines), warning, nil
 }
