@@ -17,7 +17,8 @@ type form struct {
 	ignoreCase          bool
 	trailing            string // characters that start a comment after a value
 
-	shell evidence // that a shell reads the file
+	exactSections bool     // case matters in headings, despite ignoreCase
+	shell         evidence // that a shell reads the file
 }
 
 // form returns the file's syntax. Heading must be a valid pattern.
@@ -98,12 +99,58 @@ func (f form) title(section string) string {
 }
 
 // sameSection reports whether two names are those of one section.
-func (f form) sameSection(a, b string) bool {
+func (f form) sameSection(a, b string) bool { return f.sectionID(a) == f.sectionID(b) }
+
+// sectionID normalizes the name of a section for comparison.
+func (f form) sectionID(name string) string {
 	if f.heading != nil {
-		a, _ = text.CutComment(a, f.trailing)
-		b, _ = text.CutComment(b, f.trailing)
+		name, _ = text.CutComment(name, f.trailing)
 	}
-	return f.fold(a) == f.fold(b)
+	if id, ok := f.sshBlock(name); ok {
+		return id
+	}
+	if f.exactSections {
+		return text.Squeeze(name)
+	}
+	return f.fold(name)
+}
+
+// sshBlock normalizes a Match or Host line as OpenSSH reads it: keywords, and
+// the hosts and addresses of Match, have no case, but users and the like do.
+func (f form) sshBlock(heading string) (id string, ok bool) {
+	words := text.Words(heading)
+	if !f.ignoreCase || !f.blank() || f.heading == nil || len(words) == 0 {
+		return "", false
+	}
+	words[0] = strings.ToLower(words[0])
+	if words[0] != "match" {
+		return strings.Join(words, " "), words[0] == "host"
+	}
+	for i := 1; i < len(words); i++ {
+		criterion, argument, attached := strings.Cut(words[i], "=")
+		criterion = strings.ToLower(criterion)
+		words[i] = strings.ToLower(words[i])
+		switch strings.TrimPrefix(criterion, "!") {
+		case "user", "group", "localuser", "rdomain", "exec", "tagged", "command":
+			if attached {
+				words[i] = criterion + "=" + argument
+			} else {
+				i++
+			}
+		}
+	}
+	return strings.Join(words, " "), true
+}
+
+// spells reports whether a heading has the name in exactly this case.
+func (f form) spells(lines []string, section string) bool {
+	f.exactSections = true
+	for i, b := range f.belong(lines) {
+		if name, ok := f.section(lines[i]); ok && b == apart && f.sameSection(name, section) {
+			return true
+		}
+	}
+	return false
 }
 
 // section returns the name of the section that the line begins, if it does.

@@ -156,6 +156,7 @@ func (f form) best(lines []string, set []int, w Setting) int {
 func (f form) set(old []string, w Setting, uncomment bool) (lines []string, warning string, err error) {
 	lines = slices.Clone(old)
 	f.shell = f.weigh(lines, w)
+	f.exactSections = f.ignoreCase && f.spells(lines, w.Section)
 	r := f.find(lines, w)
 	keep := -1
 	if !w.Absent && len(r.set) > 0 {

@@ -76,9 +76,13 @@ type Settings struct {
 	// compared word by word.
 	Heading string
 
-	// IgnoreCase matches keys and headings case-insensitively, as OpenSSH does.
-	// With a blank Separator, it also allows one "=" between key and value, as
-	// in sshd_config(5) and ssh_config(5).
+	// IgnoreCase matches keys and headings case-insensitively. If a heading has
+	// exactly the case of Section, those in another case are left alone.
+	//
+	// With a blank Separator, the rules of sshd_config(5) and ssh_config(5)
+	// apply: one "=" may come between key and value, and case matters in the
+	// patterns of Host and in the users, groups, routing domains, tags and
+	// commands of Match, but not in the rest of those lines.
 	IgnoreCase bool
 
 	// Uncomment adds a missing key by replacing its first commented-out
@@ -116,6 +120,9 @@ func (s Settings) Validate() error {
 	seen := map[[2]string]bool{}
 	for _, w := range s.Settings {
 		id := [2]string{f.fold(w.Section), f.fold(w.Key)}
+		if block, ok := f.sshBlock(w.Section); ok {
+			id[0] = block
+		}
 		if seen[id] {
 			errs = append(errs, fmt.Errorf("key %q of section %q is listed twice", w.Key, w.Section))
 		}
