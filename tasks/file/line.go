@@ -15,7 +15,7 @@ import (
 // Line ensures that a text file contains this line, and no other line that
 // matches Match. It replaces the first match and removes the rest, or adds Line
 // if there is none. Other lines are kept, including duplicates of Line if Match
-// is empty.
+// is empty. A line is replaced whole, with any comment; [Settings] keeps that.
 //
 // Prefer [Content] if hrun manages the whole file.
 type Line struct {
