@@ -95,6 +95,7 @@ func (f Filter) build(ctx context.Context, known Facts, inv *inventory.Inventory
 func (f Filter) trim(p *Play) {
 	incomplete, kept := map[string]bool{}, map[string]bool{}
 	builds := f.untaggedBuilds(p)
+	branches := p.branches()
 	for _, n := range p.Needs() {
 		incomplete[n.Host.Name] = true
 	}
@@ -117,6 +118,7 @@ func (f Filter) trim(p *Play) {
 	}
 	p.asked.needs = slices.DeleteFunc(p.asked.needs, func(n Need) bool { return !n.All && !kept[n.Host.Name] })
 	p.warnOfSkippedBuilds(builds)
+	p.warnOfSplitBranches(branches)
 	p.applyLeftOutRules()
 }
 

@@ -72,7 +72,7 @@ func (h *Host) After(s Step, then func(h *Host, r Result) error) {
 		if s.host != h && !h.expanding { // its stage may have run
 			s.options.followed = true
 		}
-		if h.play != nil && h.play.onceStage(s) != nil {
+		if h.play != nil && s.host != h && h.play.onceStage(s) != nil {
 			b.then = h.play.withSharedResult(s, then)
 		}
 		if h.play != nil {
@@ -196,7 +196,7 @@ func (p *Play) Result(s Step) (r Result, known bool) {
 		}
 	}
 	if !selected {
-		p.Warn("%s", warning.UnselectedResult.Labelf("the recipe gets an empty result for %s, which this run leaves out", s.title))
+		p.warnOfEmptyResult(s)
 	}
 	return Result{Skipped: true}, true
 }

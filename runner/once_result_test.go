@@ -94,3 +94,24 @@ func TestResultOutsideTheLimitIsSkippedWithAWarning(t *testing.T) {
 		t.Errorf("error %v, result %+v, warnings %q", err, got, result.Warnings)
 	}
 }
+
+func TestNestedAfterInAOnceStage(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a", "b")
+	_, err := l.apply(t.Context(), runner.Options{}, func(p *recipes.Play) error {
+		p.StageOnce("once", l.host, asRole(func(h *recipes.Host) {
+			h.After(h.Task(l.word(h.Name, "first", "1")), func(h *recipes.Host, _ recipes.Result) error {
+				read := h.Task(command.Read{Name: "read", Script: "printf %s " + sh.Word(h.Name)})
+				h.After(read, func(h *recipes.Host, r recipes.Result) error {
+					h.Do(l.word(h.Name, "second", r.Stdout))
+					return nil
+				})
+				return nil
+			})
+		}))
+		return nil
+	})
+	if got := l.read("a", "second"); err != nil || got != "a\n" {
+		t.Errorf("%q: %v", got, err)
+	}
+}
