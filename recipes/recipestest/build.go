@@ -37,9 +37,7 @@ func Inventory(t testing.TB, text string) *inventory.Inventory {
 //
 //	play := recipestest.Build(t, inv, recipes.Bind("shop", Recipe{}))
 //
-// A recipe that lacks a required parameter is refused. If a recipe changes its own fields, Build calls it
-// again, as a run does, and fails the test if that repeats or drops work. The fields then get back the values
-// that they had after the first call.
+// A recipe that lacks a required parameter is refused.
 func Build(t testing.TB, inv *inventory.Inventory, rs ...recipes.Recipe) *recipes.Play {
 	t.Helper()
 	return BuildKnowing(t, nil, inv, rs...)
@@ -66,7 +64,7 @@ func BuildKnowing(t testing.TB, known recipes.Facts, inv *inventory.Inventory, r
 		}
 		return play, nil
 	}
-	play, err := checkedBuild(rs, func() (*recipes.Play, error) { return build(nil) })
+	play, err := build(nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
-	"github.com/hrun-dev/hrun/internal/kept"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/engine/kept"
 )
 
 // A program may collect results in functions of After, and another build may reset those. If it was only made

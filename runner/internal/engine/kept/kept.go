@@ -1,6 +1,6 @@
 // Package kept protects the results that a program collects in the fields of its recipes.
 //
-// To compare two builds, hrun runs a recipe's code more often than the run itself needs. Build may then
+// To compare two builds, the engine runs a recipe's code more often than the run itself needs. Build may then
 // reset a map, and a function of Host.After may append to a list twice. A [Guard] sees that in the
 // recipe's memory, so it needs no source, and takes it back.
 package kept

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/kept"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/engine/kept"
 )
 
 type row struct{ seen []string }
