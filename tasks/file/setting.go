@@ -152,7 +152,7 @@ func (f form) best(lines []string, set []int, w Setting) int {
 }
 
 // set returns the lines with the setting applied, and a warning if that may
-// have removed more than its value.
+// have removed more than its value, or a later line may override it.
 func (f form) set(old []string, w Setting, uncomment bool) (lines []string, warning string, err error) {
 	lines = slices.Clone(old)
 	f.shell = f.weigh(lines, w)
@@ -205,7 +205,7 @@ func (f form) set(old []string, w Setting, uncomment bool) (lines []string, warn
 		return nil, "", fmt.Errorf("line %d, %q, may continue the previous setting: if it is a separate setting, indent it like that one; otherwise join the two lines", i+1, old[i])
 	}
 	if after := f.find(lines, w); after.overrides >= 0 && (len(after.set) == 0 || after.overrides > after.set[0]) {
-		return nil, "", fmt.Errorf("the line %q sets %s on a condition and cannot be changed safely; edit it with file.Line or file.Replace", lines[after.overrides], w.Key)
+		warning = fmt.Sprintf("line %d may give %s another value on a condition; to change it, use file.Line or file.Replace", after.overrides+1, w.Key)
 	}
 	return lines, warning, nil
 }

@@ -43,9 +43,9 @@ import (
 // programs, they set one. A file counts as shell if it has a name such as *.sh
 // or .profile, a "#!" line, an "export" of the key, or a line such as ". file",
 // "if ...; then" or "[ ... ] && ...". The task then changes or removes only the
-// key's own assignment. It refuses "A=1 command" and "export A=1 B=2", and a
-// line such as "[ -f x ] && A=1" that may override the setting. It leaves one
-// that builds on the setting, such as `[ -z "$A" ] && A=1`.
+// key's own assignment. It refuses "A=1 command" and "export A=1 B=2". It
+// leaves a line such as "[ -f x ] && A=1", with a warning if that may override
+// the setting, and one that builds on it, such as `[ -z "$A" ] && A=1`.
 //
 // A file in /etc/default, /etc/sysconfig or /etc/conf.d, or one that exports
 // only other keys, may not be for a shell, so only a list of variables in
@@ -187,7 +187,7 @@ func (s Settings) rewrite(old string) (text, warning string, err error) {
 		lines, warning = changed, cmp.Or(warning, doubt)
 	}
 	if slices.Equal(lines, linesOf(old)) {
-		return old, "", nil // with or without a final newline
+		return old, warning, nil // with or without a final newline
 	}
 	return joinLines(lines), warning, nil
 }

@@ -130,9 +130,9 @@ func (f form) share(line string, w Setting) (s sharedLine, ok bool) {
 	if f.shell == likely && !onlyVariables(s.commands) || slices.ContainsFunc(s.commands, shellCommand.unquoted) {
 		return s, false
 	}
-	times, others, branched := 0, 0, false
+	times, others, inCompound := 0, 0, false
 	for i, c := range s.commands {
-		branched = branched || c.compound
+		inCompound = inCompound || c.compound
 		s.exported = s.exported || c.exports(s.name)
 		assignments, program := c.assignments()
 		others += len(c.words)
@@ -149,11 +149,11 @@ func (f form) share(line string, w Setting) (s sharedLine, ok bool) {
 			if !first && refersTo(line[:word.after()], s.name) {
 				return s, false // a default or an addition, which leaves the setting in force
 			}
-			s.in, s.word, s.conditional = i, word, branched
+			s.in, s.word = i, word
+			s.conditional = inCompound || i > 0 && s.commands[i-1].end != ";"
 			s.removable = c.end == "" || c.end == ";"
 			s.alone = !program && (s.removable || c.end == "&&" || c.end == "||")
 		}
-		branched = branched || c.end != ";"
 	}
 	s.alone = s.alone && times == 1
 	onlyExport := len(s.commands) == 1 && s.commands[0].declares() // see [assignment.among]

@@ -50,9 +50,10 @@ func TestSettingsOnSharedLines(t *testing.T) {
 
 		// Conditions.
 		{"/f", "[ -z \"$A\" ] && A=1\n", "A=3\n[ -z \"$A\" ] && A=1\n", "[ -z \"$A\" ] && A=1\n"},
-		{"/f", "[ -f x ] && A=1\n", refused, refused},
-		{"/f", "A=2\nif x; then A=1; fi\n", refused, refused},
-		{"/f", "[ -f x ] && A=1\nA=2\n", "[ -f x ] && A=1\nA=3\n", refused},
+		{"/f", "[ -f x ] && A=1\n", "A=3\n[ -f x ] && A=1\n", "[ -f x ] && A=1\n"},
+		{"/f", "A=2\nif x; then A=1; fi\n", "A=3\nif x; then A=1; fi\n", "if x; then A=1; fi\n"},
+		{"/f", "[ -f x ] && A=1\nA=2\n", "[ -f x ] && A=1\nA=3\n", "[ -f x ] && A=1\n"},
+		{"/f", "[ -f x ] && B=2; A=1\n", "[ -f x ] && B=2; A=3\n", "[ -f x ] && B=2\n"},
 		{"/f", "[ -f x ] && . x\nA=1\n", "[ -f x ] && . x\nA=3\n", "[ -f x ] && . x\n"},
 		{"/f", "A=1\n[ -f x ] && . x\nA=$A:y\n", "A=3\n[ -f x ] && . x\nA=$A:y\n", "[ -f x ] && . x\nA=$A:y\n"},
 
@@ -107,7 +108,7 @@ func TestSettingsThatMayBeSeveral(t *testing.T) {
 	}
 }
 
-// Unless the task refuses, a shell gets the key's value, and the same values as before for all others.
+// Unless the task refuses, or warns of a condition, a shell gets the key's value, and the same values as before for all others.
 func TestShellKeepsOtherVariables(t *testing.T) {
 	statement := rapid.SampledFrom([]string{"A=1", "A='x; y'", "B=2", "A=1 B=4", "C=5 A=$(echo 1; :)", "export A", "export A B", "export C=6", "export A=1", "true", "true && B=7", "A=1 && C=8", "if true; then A=9; fi", "[ -d / ] && C=9"})
 	rapid.Check(t, func(t *rapid.T) {
@@ -116,8 +117,8 @@ func TestShellKeepsOtherVariables(t *testing.T) {
 			text += rapid.SampledFrom([]string{"; ", ";", " ; ", "\n"}).Draw(t, "between") + statement.Draw(t, "next")
 		}
 		w := rapid.SampledFrom([]file.Setting{{Key: "A", Value: "3"}, {Key: "A", Absent: true}}).Draw(t, "setting")
-		got, _ := settled(t, file.Settings{Path: "/f.sh", Settings: []file.Setting{w}}, text+"\n")
-		if got == refused {
+		got, warning := settled(t, file.Settings{Path: "/f.sh", Settings: []file.Setting{w}}, text+"\n")
+		if got == refused || strings.Contains(text, "then A=9") && strings.Contains(warning, "on a condition") {
 			return
 		}
 		const show = "\necho \"$A,$B,$C\")\n"
