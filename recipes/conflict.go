@@ -1,6 +1,7 @@
 package recipes
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -88,7 +89,7 @@ func typedCall(t tasks.Task) tasks.Task {
 func (p *Play) warnOfConflict(all sequence, c secondrun.Conflict) {
 	if earlier, later := all[c.Earlier], all[c.Later]; !all.isDeliberate(c) {
 		p.Warn("%s", warning.OverwrittenFile.Labelf("%s: %s undoes %s (%s), so no run leaves both in sync",
-			later.caller.Short(), later.Task, earlier.Task, earlier.caller.Short()))
+			cmp.Or(later.inYAML, later.caller).Short(), later.Task, earlier.Task, cmp.Or(earlier.inYAML, earlier.caller).Short()))
 	}
 }
 

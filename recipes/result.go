@@ -41,7 +41,7 @@ func resultOf(s Step, r program.Result) (Result, error) {
 //
 // The function should be pure, since hrun may call it more than once. If its source shows that
 // it is, hrun also calls it with results that it only expects, to save round trips. It calls
-// one at a time. The function may notify the host's handlers, but not declare or rename one, ask
+// one at a time. The function may notify the host's handlers, but not declare or rearrange one, ask
 // for new facts, or add stages or work for another host. In check mode, the work is reported as
 // waiting if the result depends on a change that has not been made.
 //

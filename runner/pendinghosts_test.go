@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/playbook"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/command"
@@ -184,15 +185,17 @@ func TestOptionForAStageThatHasRunStopsTheRun(t *testing.T) {
 	t.Parallel()
 	type work struct {
 		first, second recipes.Step
+		call          recipes.Step
 		ring          *recipes.Handler
 	}
 	for name, c := range map[string]struct {
 		set    func(work)
 		isLost bool
 	}{
-		"Notify":    {func(w work) { w.second.Notify(w.ring) }, true},
-		"IfChanged": {func(w work) { w.second.IfChanged(w.first) }, true},
-		"Retry":     {func(w work) { w.second.Retry(2, 0) }, false}, // a failure would have been reported
+		"Notify":           {func(w work) { w.second.Notify(w.ring) }, true},
+		"Notify on a call": {func(w work) { w.call.Notify(w.ring) }, true},
+		"IfChanged":        {func(w work) { w.second.IfChanged(w.first) }, true},
+		"Retry":            {func(w work) { w.second.Retry(2, 0) }, false}, // a failure would have been reported
 	} {
 		for _, waits := range []bool{true, false} {
 			m := newMachines(t, "a")
@@ -202,6 +205,8 @@ func TestOptionForAStageThatHasRunStopsTheRun(t *testing.T) {
 					w.ring = h.Handler("ring", command.Action{Script: "true"})
 					w.first = h.Task(command.Read{Name: "token", Script: "true"})
 					w.second = h.Task(command.Run{Name: "use", Script: "true"})
+					w.call = playbook.Call(h, "command", "uname")
+					playbook.Call(h, "command", "echo").Notify(w.ring)
 					return nil
 				}))
 				if _, known := p.Result(w.first); known || !waits {

@@ -44,6 +44,9 @@ func TestCallThatUndoesATypedTask(t *testing.T) {
 			if (strings.Count(got, "[overwritten-file]") == 1) != c.warns || !c.warns && got != "" {
 				t.Errorf("%s, call first: %t: %q", name, callIsFirst, got)
 			}
+			if c.warns && strings.Count(got, "call_conflict_test.go:") != 2 {
+				t.Errorf("%s: the warning lacks a line of the recipe: %q", name, got)
+			}
 		}
 	}
 }

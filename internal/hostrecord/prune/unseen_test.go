@@ -185,7 +185,7 @@ func TestTaskThatMovesIntoAFunctionKeepsItsFile(t *testing.T) {
 					return nil
 				})
 			})
-			l.expect("listed", l.listed(), "dropped")
+			l.apply()
 			l.expect("pruned", l.pruned(), "dropped")
 		})
 	}

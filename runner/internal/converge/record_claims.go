@@ -214,7 +214,7 @@ func (it *item) isConditional() bool {
 }
 
 // finish completes the description once all stages have run. It returns nil if there is none.
-func (d *description) finish(h *Host) *prune.Description {
+func (d *description) finish(h *Host, prunes bool) *prune.Description {
 	if len(d.work) == 0 || h.Elsewhere() || d.get(h) == nil {
 		return nil
 	}
@@ -223,7 +223,7 @@ func (d *description) finish(h *Host) *prune.Description {
 	}
 	for _, it := range descendants(d.work) {
 		isSkipped := !it.reported || it.result.Skipped || it.result.Err != nil
-		if it.step.Kind == program.After {
+		if prunes && it.step.Kind == program.After {
 			d.addLikelyTasks(it)
 		}
 		switch {
@@ -275,10 +275,11 @@ func (d *description) addTask(it *item) {
 	d.of.Add(work, prune.Maker{Task: key, Varies: it.isConditional()})
 }
 
-// CloseBook completes the descriptions of all hosts. No host may be at work.
-func (f *Fleet) CloseBook(complete func(host string, d *prune.Description)) {
+// CloseBook completes the descriptions of all hosts. Only for a run that prunes, it calls functions of After with
+// other results. No host may be at work.
+func (f *Fleet) CloseBook(prunes bool, complete func(host string, d *prune.Description)) {
 	for _, h := range f.Hosts() {
-		if d := h.description.finish(h); d != nil {
+		if d := h.description.finish(h, prunes); d != nil {
 			complete(h.Name, d)
 		}
 	}

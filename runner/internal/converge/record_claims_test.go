@@ -22,7 +22,7 @@ func (w *world) describe() (incomplete []string) {
 	w.config.HostRecord = cmp.Or(w.config.HostRecord, recorded())
 	w.start(nil)
 	w.stage()
-	w.fleet.CloseBook(func(host string, d *prune.Description) {
+	w.fleet.CloseBook(false, func(host string, d *prune.Description) {
 		if d.Incomplete {
 			incomplete = append(incomplete, host)
 		}

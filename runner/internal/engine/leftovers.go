@@ -81,7 +81,7 @@ func (r *run) settleLeftovers(ctx context.Context, done []*recipes.Stage, facts 
 	hosts := l.roster()
 	factsKey := prune.KeyOf(fmt.Sprint(shipfact.Without(facts))) // a recipe may go by any
 	isPartial := l.Partial || r.scheduler.Err() != nil
-	r.fleet.CloseBook(func(host string, d *prune.Description) {
+	r.fleet.CloseBook(l.Review != nil, func(host string, d *prune.Description) {
 		d.Incomplete = d.Incomplete || isPartial
 		d.LacksStages = slices.ContainsFunc(needs, func(n recipes.Need) bool { return n.All })
 		d.Variant = variant(hosts, host, factsKey)

@@ -218,16 +218,20 @@ func (p past) checkNames(start past) error {
 	return nil
 }
 
+// place is the line that has added a step, on one host.
+type place struct{ host, line, yamlLine string }
+
+func placeOf(s stepid.Step) place { return place{s.Host, s.Line, s.YAMLLine} }
+
 // checkAdded finds a step that a recipe has added to an earlier stage once it had a result. It would never run.
 func (p past) checkAdded(start past) error {
-	type place struct{ host, line, yamlLine string }
 	spare := map[place]int{} // the steps that have run, less those of start so far
 	for _, s := range p.steps() {
-		spare[place{s.Host, s.Line, s.YAMLLine}]++
+		spare[placeOf(s)]++
 	}
 	for _, stage := range start {
 		for _, s := range stage.steps {
-			at := place{s.Host, s.Line, s.YAMLLine}
+			at := placeOf(s)
 			spare[at]--
 			if s.FollowsResult && spare[at] < 0 {
 				return fmt.Errorf("%s: %s comes too late for stage %s, which has run; add it in a new stage", cmp.Or(s.YAMLLine, s.Line), s.Title, stage.name)
@@ -239,15 +243,13 @@ func (p past) checkAdded(start past) error {
 
 // checkOptions is like checkAdded, for an option such as Notify.
 func (p past) checkOptions(start past) error {
-	type place struct{ host, line string }
 	options := map[place][]string{} // with which its steps have run
 	for _, s := range p.steps() {
-		at := place{s.Host, s.Line}
-		options[at] = append(options[at], s.Options)
+		options[placeOf(s)] = append(options[placeOf(s)], s.Options)
 	}
 	for _, stage := range start {
 		for _, s := range stage.steps {
-			had, hasRun := options[place{s.Host, s.Line}]
+			had, hasRun := options[placeOf(s)]
 			if s.EditedLate != "" && hasRun && !slices.Contains(had, s.Options) {
 				return fmt.Errorf("%s: an option of %s comes too late for stage %s, which has run; set it in the role, or add a task in a new stage", s.EditedLate, s.Title, stage.name)
 			}
