@@ -17,8 +17,7 @@ type form struct {
 	ignoreCase          bool
 	trailing            string // characters that start a comment after a value
 
-	exactSections bool     // case matters in headings, despite ignoreCase
-	shell         evidence // that a shell reads the file
+	shell evidence // that a shell reads the file
 }
 
 // form returns the file's syntax. Heading must be a valid pattern.
@@ -109,9 +108,6 @@ func (f form) sectionID(name string) string {
 	if id, ok := f.sshBlock(name); ok {
 		return id
 	}
-	if f.exactSections {
-		return text.Squeeze(name)
-	}
 	return f.fold(name)
 }
 
@@ -140,17 +136,6 @@ func (f form) sshBlock(heading string) (id string, ok bool) {
 		}
 	}
 	return strings.Join(words, " "), true
-}
-
-// spells reports whether a heading has the name in exactly this case.
-func (f form) spells(lines []string, section string) bool {
-	f.exactSections = true
-	for i, b := range f.belong(lines) {
-		if name, ok := f.section(lines[i]); ok && b == apart && f.sameSection(name, section) {
-			return true
-		}
-	}
-	return false
 }
 
 // section returns the name of the section that the line begins, if it does.

@@ -1,11 +1,9 @@
 package file
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"regexp"
-	"strings"
 
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks"
@@ -18,15 +16,12 @@ import (
 // The replacement must not need replacing again, as it would if Match were
 // "quiet" and With "quiet splash": the file would grow on every run, so Plan
 // returns an error.
-//
-// A CRLF line keeps its ending, and newlines in With get the same. That does
-// not apply if Match needs the carriage return, as `\r$` does, or removes it
-// from any line, as `\s+$` does.
 type Replace struct {
 	Path string // absolute
 
 	// Match has the syntax of package regexp, and may span lines. ^ and $ match
-	// at the start and end of each line; with CRLF line endings, write \r?$.
+	// at the start and end of each line. The \r of a CRLF line is part of its
+	// text: end Match with (\r?)$ and With with that group, to keep it.
 	Match string
 
 	// With replaces each match; empty removes it. ${1} and ${name} stand for
@@ -89,67 +84,12 @@ func (r Replace) Plan(got string) (tasks.Change, error) {
 		return tasks.Change{}, err
 	}
 	return r.text().planLines(got, func(old string) (string, error) {
-		if text := r.keepingCRLF(re, old); r.keepingCRLF(re, text) == text {
-			return text, nil
-		}
 		text := re.ReplaceAllString(old, r.With)
 		if re.ReplaceAllString(text, r.With) != text {
 			return "", errors.New("the result would be replaced again on every run: make Match more specific")
 		}
 		return text, nil
 	})
-}
-
-// keepingCRLF replaces every match, and gives each result the ending of its line.
-func (r Replace) keepingCRLF(re *regexp.Regexp, old string) string {
-	if !strings.Contains(old, "\r\n") || r.editsEndings(re, old) {
-		return re.ReplaceAllString(old, r.With)
-	}
-	var out []byte
-	done := 0
-	for _, m := range re.FindAllStringSubmatchIndex(old, -1) {
-		if m[1] > m[0] && strings.HasPrefix(old[m[1]-1:], "\r\n") {
-			end := m[1] - 1 // neither the match nor a group takes the carriage return
-			for i := range m {
-				m[i] = min(m[i], end)
-			}
-		}
-		if m[1] > m[0] && m[0] > done && strings.HasPrefix(old[m[0]-1:], "\r\n") {
-			out = append(out, old[done:m[0]-1]...) // it goes with its newline
-		} else {
-			out = append(out, old[done:m[0]]...)
-		}
-		crlf := endsInCRLF(old, m[0])
-		for _, c := range re.ExpandString(nil, r.With, old, m) {
-			if c == '\n' && crlf && !bytes.HasSuffix(out, []byte("\r")) {
-				out = append(out, '\r')
-			}
-			out = append(out, c)
-		}
-		done = m[1]
-		if strings.HasPrefix(old[done:], "\r\n") {
-			out = bytes.TrimSuffix(out, []byte("\r")) // With may bring its own
-		}
-	}
-	return string(out) + old[done:]
-}
-
-// editsEndings reports whether the task is about carriage returns: it needs one
-// to match, or removes that of any line.
-func (r Replace) editsEndings(re *regexp.Regexp, old string) bool {
-	plain := strings.ReplaceAll(old, "\r\n", "\n")
-	return len(re.FindAllStringIndex(plain, -1)) != len(re.FindAllStringIndex(old, -1)) ||
-		!strings.Contains(re.ReplaceAllString("\x00\r\n", r.With), "\r")
-}
-
-// endsInCRLF reports whether the line at the offset does. An unterminated last
-// line counts like the one before it.
-func endsInCRLF(text string, at int) bool {
-	end := strings.LastIndexByte(text, '\n')
-	if i := strings.IndexByte(text[at:], '\n'); i >= 0 {
-		end = at + i
-	}
-	return end > 0 && text[end-1] == '\r'
 }
 
 // Sample simulates an empty file, which needs no change unless Match matches that.

@@ -1,12 +1,9 @@
 package file
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
-
-	"github.com/hrun-dev/hrun/tasks/internal/text"
 )
 
 // Setting is one key of [Settings] and its value.
@@ -27,27 +24,19 @@ type found struct {
 	perhaps   map[int]bool // those followed only by indented lines that look like settings
 	unclear   int          // a line that may be this setting or continue the previous one, or -1
 	commented int          // the first comment that holds the key, or -1
-	overrides int          // the last line of shell that sets another value on a condition, or -1
 	end       int          // index for a new line, or -1 if the section does not exist
 }
 
 // find looks for the setting.
 func (f form) find(lines []string, w Setting) found {
-	r := found{partly: map[int]bool{}, perhaps: map[int]bool{}, unclear: -1, commented: -1, overrides: -1, end: -1}
+	r := found{partly: map[int]bool{}, perhaps: map[int]bool{}, unclear: -1, commented: -1, end: -1}
 	if w.Section == "" {
 		r.end = 0
 	}
 	belong := f.belong(lines)
 	section, headed, last := "", false, -1
-	firstTest := -1 // the first line such as "[ -f x ] && . x", which is no heading
 	for i, line := range lines {
 		name, heading := f.section(line)
-		if heading && belong[i] == apart && f.shell == certain && shellTest().MatchString(line) {
-			heading = false
-			if firstTest < 0 && !headed {
-				firstTest = cmp.Or(r.end, i)
-			}
-		}
 		if heading && belong[i] == apart {
 			if !headed && r.end == 0 {
 				r.end = i
@@ -68,42 +57,29 @@ func (f form) find(lines []string, w Setting) found {
 			} else {
 				r.partly[last] = true
 			}
-			if ours && (belong[i] != joined || f.blank()) && r.unclear < 0 && firstTest < 0 {
+			if ours && (belong[i] != joined || f.blank()) && r.unclear < 0 {
 				r.unclear = i
 			}
-			if r.commented >= r.end && firstTest < 0 {
+			if r.commented >= r.end {
 				r.commented = -1 // uncommenting it would split the previous setting
 			}
 			r.end = i + 1
 			continue
 		}
 		if held, ok := f.uncommented(line); ok {
-			if key, _, at := f.split(held, ""); at >= 0 && f.fold(key) == f.fold(w.Key) && r.commented < 0 && firstTest < 0 {
+			if key, _, at := f.split(held, ""); at >= 0 && f.fold(key) == f.fold(w.Key) && r.commented < 0 {
 				r.commented = i
 			}
 			continue
 		}
 		r.end, last = i+1, i
-		c, shared := f.share(line, w)
-		if shared && c.conditional && !ours {
-			if !c.has(w.Value) || w.Absent {
-				r.overrides = i
-			}
-			continue
-		}
-		if firstTest >= 0 && (text.Indent(line) != "" || refersTo(line, w.Key)) {
-			continue // it is part of a block, or builds on the setting
-		}
-		if ours || shared {
+		if ours {
 			r.set = append(r.set, i)
 			r.partly[i] = continued(line)
 		}
 	}
 	if w.Section == "" && !headed {
 		r.end = len(lines)
-	}
-	if firstTest >= 0 {
-		r.end = firstTest // the test may need the setting, or end the script
 	}
 	return r
 }
@@ -156,7 +132,6 @@ func (f form) best(lines []string, set []int, w Setting) int {
 func (f form) set(old []string, w Setting, uncomment bool) (lines []string, warning string, err error) {
 	lines = slices.Clone(old)
 	f.shell = f.weigh(lines, w)
-	f.exactSections = f.ignoreCase && f.spells(lines, w.Section)
 	r := f.find(lines, w)
 	keep := -1
 	if !w.Absent && len(r.set) > 0 {
@@ -204,8 +179,8 @@ func (f form) set(old []string, w Setting, uncomment bool) (lines []string, warn
 	if i := r.unclear; i >= 0 && !slices.Equal(lines, old) {
 		return nil, "", fmt.Errorf("line %d, %q, may continue the previous setting: if it is a separate setting, indent it like that one; otherwise join the two lines", i+1, old[i])
 	}
-	if after := f.find(lines, w); after.overrides >= 0 && (len(after.set) == 0 || after.overrides > after.set[0]) {
-		warning = fmt.Sprintf("line %d may give %s another value on a condition; to change it, use file.Line or file.Replace", after.overrides+1, w.Key)
+	if i := f.overriding(lines, w); i >= 0 {
+		warning = fmt.Sprintf("line %d may give %s another value; to change it, use file.Line or file.Replace", i+1, w.Key)
 	}
 	return lines, warning, nil
 }

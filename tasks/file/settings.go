@@ -42,10 +42,10 @@ import (
 // To a shell, "A=1; B=2" and "A=1 B=2" set two variables; to most other
 // programs, they set one. A file counts as shell if it has a name such as *.sh
 // or .profile, a "#!" line, an "export" of the key, or a line such as ". file",
-// "if ...; then" or "[ ... ] && ...". The task then changes or removes only the
-// key's own assignment. It refuses "A=1 command" and "export A=1 B=2". It
-// leaves a line such as "[ -f x ] && A=1", with a warning if that may override
-// the setting, and one that builds on it, such as `[ -z "$A" ] && A=1`.
+// "if ...; then" or "[ ... ] && ...". In a line that starts with the key, the task
+// then changes or removes only that assignment. It refuses "A=1 command" and
+// "export A=1 B=2". It edits no other line, and none after "[ ... ] && ...", but
+// warns if one may override the setting.
 //
 // A file in /etc/default, /etc/sysconfig or /etc/conf.d, or one that exports
 // only other keys, may not be for a shell, so only a list of variables in
@@ -76,8 +76,7 @@ type Settings struct {
 	// compared word by word.
 	Heading string
 
-	// IgnoreCase matches keys and headings case-insensitively. If a heading has
-	// exactly the case of Section, those in another case are left alone.
+	// IgnoreCase matches keys and headings case-insensitively.
 	//
 	// With a blank Separator, the rules of sshd_config(5) and ssh_config(5)
 	// apply: one "=" may come between key and value, and case matters in the

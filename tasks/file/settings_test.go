@@ -85,7 +85,7 @@ func TestSettingsAreEdited(t *testing.T) {
 		"words, both users":            {sshd(file.Setting{Section: "Match User x", Key: "A"}, file.Setting{Section: "Match User X", Key: "A"}), "", "Match User x\nA\n\nMatch User X\nA\n"},
 		"words, one block twice":       {sshd(file.Setting{Section: "Match Host h User x", Key: "A", Value: "2"}), "match host H user x\n A 1\nMatch Host h User x\n A 2\n", "match host H user x\nMatch Host h User x\n A 2\n"},
 		"section in another case":      {file.Settings{IgnoreCase: true, Settings: []file.Setting{{Section: "s", Key: "a", Value: "2"}}}, "[S]\nA=1\n", "[S]\nA=2\n"},
-		"section in both cases":        {file.Settings{IgnoreCase: true, Settings: []file.Setting{{Section: "s", Key: "a", Value: "2"}}}, "[S]\na=1\n[s]\nA=1\n", "[S]\na=1\n[s]\nA=2\n"},
+		"section in both cases":        {file.Settings{IgnoreCase: true, Settings: []file.Setting{{Section: "s", Key: "a", Value: "2"}}}, "[S]\nb=1\n[s]\nA=1\n", "[S]\nb=1\n[s]\nA=2\n"},
 		"words, a new match":           {sshd(file.Setting{Section: "Match all", Key: "Port", Value: "23"}), "Port 1\n", "Port 1\n\nMatch all\nPort 23\n"},
 		"words, with an equals sign":   {sshd(file.Setting{Key: "Port", Value: "23"}), "Port=22\nport = 24\n", "Port=23\n"},
 		"words, in sync with one":      {sshd(file.Setting{Key: "Port", Value: "23"}), "Port = 23\n", "Port = 23\n"},

@@ -106,59 +106,80 @@ func (f form) doubts(a assignment, w Setting) bool {
 	return f.shell != ruledOut && capitals().MatchString(a.code) && several(a.code+a.comment) && !several(f.line(w)) && (w.Absent || several(a.code))
 }
 
-// sharedLine is a line of shell that has more than the assignment of a key.
+// overriding returns a line of a shell file that may set the key after the
+// setting, or -1. It is never edited, since it may be in a block or a
+// here-document. One that reads the variable builds on the setting.
+func (f form) overriding(lines []string, w Setting) int {
+	if f.shell != certain {
+		return -1
+	}
+	from := 0
+	if set := f.find(lines, w).set; len(set) > 0 {
+		from = set[0] + 1
+	}
+	name := variableOf(w.Key)
+	sets := func(c shellCommand) bool {
+		words, program := c.assignments()
+		return !program && slices.ContainsFunc(words, func(word shellWord) bool {
+			value, assigns := strings.CutPrefix(word.text, name+"=")
+			return assigns && (w.Absent || value != w.Value)
+		})
+	}
+	for i := from; i < len(lines); i++ {
+		if slices.ContainsFunc(shellCommands(lines[i]), sets) && !refersTo(lines[i], w.Key) {
+			return i
+		}
+	}
+	return -1
+}
+
+// sharedLine is a line of shell that starts with the assignment of a key, and
+// has more than that.
 type sharedLine struct {
 	line     string
 	name     string
 	commands []shellCommand
-	in       int       // the command with the assignment
 	word     shellWord // the assignment
 
-	exported    bool
-	conditional bool // it may not be carried out
-	alone       bool // it sets the variable for the shell, and nothing else on the line does
-	removable   bool // no other command depends on its status
+	exported  bool
+	alone     bool // it sets the variable for the shell, and nothing else on the line does
+	removable bool // the rest of the line means the same without it
 }
 
-// share finds the assignment of a key among other things on a line of shell.
+// share takes a line that starts with the key apart, if it is such a line.
 func (f form) share(line string, w Setting) (s sharedLine, ok bool) {
 	own := shellCommands(variableOf(w.Key) + "=" + w.Value)
 	if f.shell < likely || len(own) != 1 || len(own[0].words) != 1 {
 		return s, false
 	}
 	s = sharedLine{line: line, name: variableOf(w.Key), commands: shellCommands(line)}
-	if f.shell == likely && !onlyVariables(s.commands) || slices.ContainsFunc(s.commands, shellCommand.unquoted) {
+	if len(s.commands) == 0 || f.shell == likely && !onlyVariables(s.commands) || slices.ContainsFunc(s.commands, shellCommand.unquoted) {
 		return s, false
 	}
-	times, others, inCompound := 0, 0, false
-	for i, c := range s.commands {
-		inCompound = inCompound || c.compound
+	isOwn := func(word shellWord) bool { return strings.HasPrefix(word.text, s.name+"=") }
+	first := s.commands[0]
+	assignments, program := first.assignments()
+	onlyExport := len(s.commands) == 1 && first.declares() // see [assignment.among]
+	if len(assignments) == 0 || !isOwn(assignments[0]) || onlyExport {
+		return s, false
+	}
+	times, others := 0, 0
+	for _, c := range s.commands {
 		s.exported = s.exported || c.exports(s.name)
-		assignments, program := c.assignments()
-		others += len(c.words)
-		for j, word := range assignments {
-			first := i == 0 && j == 0 && !c.compound
-			if !strings.HasPrefix(word.text, s.name+"=") || program && !first || s.name != w.Key && !c.declares() {
-				continue
+		for _, word := range c.words {
+			if isOwn(word) {
+				times++
+			} else {
+				others++
 			}
-			times++
-			others--
-			if times > 1 {
-				continue
-			}
-			if !first && refersTo(line[:word.after()], s.name) {
-				return s, false // a default or an addition, which leaves the setting in force
-			}
-			s.in, s.word = i, word
-			s.conditional = inCompound || i > 0 && s.commands[i-1].end != ";"
-			s.removable = c.end == "" || c.end == ";"
-			s.alone = !program && (s.removable || c.end == "&&" || c.end == "||")
 		}
 	}
-	s.alone = s.alone && times == 1
-	onlyExport := len(s.commands) == 1 && s.commands[0].declares() // see [assignment.among]
-	hidden := times > 1 && f.read(line, w.Key).comment != ""       // the second may pass for a comment
-	return s, times > 0 && (others > 0 || hidden) && !onlyExport
+	s.word = assignments[0]
+	precedesTest := len(s.commands) > 1 && strings.HasPrefix(s.commands[1].words[0].text, "[") // which would pass for a heading
+	s.removable = first.end == "" || first.end == ";" && !precedesTest
+	s.alone = !program && times == 1 && slices.Contains([]string{"", ";", "&&", "||"}, first.end)
+	hidden := times > 1 && f.read(line, w.Key).comment != "" // the second may pass for a comment
+	return s, others > 0 || hidden
 }
 
 // onlyVariables reports whether commands only set variables in capitals, to
@@ -200,14 +221,14 @@ func (s sharedLine) without() []string {
 		plain := !c.compound && (c.end == "" || c.end == ";") && (i == 0 || s.commands[i-1].end == ";")
 		from, to := c.words[0].at, c.words[len(c.words)-1].after()
 		switch words, _ := c.assignments(); {
-		case i == s.in && len(words) > 1:
+		case i == 0 && len(words) > 1:
 			from, to = s.word.at, s.word.after()
 			if s.word == words[len(words)-1] {
 				from = len(strings.TrimRight(line[:from], " \t"))
 			} else {
 				to += len(text.Indent(line[to:]))
 			}
-		case i != s.in && !(bare && plain):
+		case i > 0 && !(bare && plain):
 			continue
 		case left == 1:
 			return nil

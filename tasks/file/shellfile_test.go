@@ -33,15 +33,16 @@ func TestSettingsOnSharedLines(t *testing.T) {
 		{"/f", "A=3\nA=1; export A\n", "A=3; export A\n", ""},
 		{"/f", "A=1 B=2\nexport A\n", "A=3 B=2\nexport A\n", "B=2\nexport A\n"},
 		{"/f", "export A=1 && x\n", "export A=3 && x\n", refused},
-		{"/f", "export B=2; export A=1\n", "export B=2; export A=3\n", "export B=2\n"},
+		{"/f", "export B=2; export A=1\n", refused, refused},
+		{"/f.sh", "A=1; [ -f x ] && B=2\n", "A=3; [ -f x ] && B=2\n", refused},
 		{"/f", "export A=1 B=2\n", refused, refused},
 		{"/f", "#!/bin/sh\nA=1; b=2\n", "#!/bin/sh\nA=3; b=2\n", "#!/bin/sh\nb=2\n"},
 		{"/f", ". /x\nA=1 ; B=2\n", ". /x\nA=3 ; B=2\n", ". /x\nB=2\n"},
 		{"/f", "export C=1\nA=1 B=2\n", "export C=1\nA=3 B=2\n", "export C=1\nB=2\n"},
 		{"/etc/default/f", "A=1; B=2\n", "A=3; B=2\n", "B=2\n"},
-		{"/etc/sysconfig/f", "B='x y' A=\"1;2\" # why\n", "B='x y' A=3 # why\n", "B='x y' # why\n"},
+		{"/etc/sysconfig/f", "A=\"1;2\" B='x y' # why\n", "A=3 B='x y' # why\n", "B='x y' # why\n"},
 		{"/f.sh", "A=$(a; b \")\") B=${C:-x y}\n", "A=3 B=${C:-x y}\n", "B=${C:-x y}\n"},
-		{"/f.sh", "x; A=1; export A\n", "x; A=3; export A\n", "x\n"},
+		{"/f.sh", "x; A=1; export A\n", "x; A=1; export A\nA=3\n", "x; A=1; export A\n"},
 		{"/f.sh", "A=1 command\n", refused, refused},
 		{"/f.sh", "A=3 command\n", refused, refused},
 		{"/f.sh", "A=$(x) || A=2\n", "A=3\n", ""},
@@ -52,9 +53,8 @@ func TestSettingsOnSharedLines(t *testing.T) {
 		{"/f", "[ -z \"$A\" ] && A=1\n", "A=3\n[ -z \"$A\" ] && A=1\n", "[ -z \"$A\" ] && A=1\n"},
 		{"/f", "[ -f x ] && A=1\n", "A=3\n[ -f x ] && A=1\n", "[ -f x ] && A=1\n"},
 		{"/f", "A=2\nif x; then A=1; fi\n", "A=3\nif x; then A=1; fi\n", "if x; then A=1; fi\n"},
-		{"/f", "[ -f x ] && A=1\nA=2\n", "[ -f x ] && A=1\nA=3\n", "[ -f x ] && A=1\n"},
-		{"/f", "[ -f x ] && B=2; A=1\n", "[ -f x ] && B=2; A=3\n", "[ -f x ] && B=2\n"},
-		{"/f", "[ -f x ] && . x\nA=1\n", "[ -f x ] && . x\nA=3\n", "[ -f x ] && . x\n"},
+		{"/f", "A=3\n[ -f x ] && . x\ncat <<E\nA=1\nE\n", "A=3\n[ -f x ] && . x\ncat <<E\nA=1\nE\n", "[ -f x ] && . x\ncat <<E\nA=1\nE\n"},
+		{"/f.sh", "f() {\nset -x; A=9\n}\n", "f() {\nset -x; A=9\n}\nA=3\n", "f() {\nset -x; A=9\n}\n"},
 		{"/f", "A=1\n[ -f x ] && . x\nA=$A:y\n", "A=3\n[ -f x ] && . x\nA=$A:y\n", "[ -f x ] && . x\nA=$A:y\n"},
 
 		// One value.
@@ -92,6 +92,10 @@ func TestSettingsThatMayBeSeveral(t *testing.T) {
 		{file.Settings{Path: "/f"}, "A", "3", "A=1 B=2\n", "A=3\n", true},
 		{file.Settings{Path: "/f"}, "A", "3", "A=1; B=2\n", "A=3\n", true},
 		{file.Settings{Path: "/f"}, "A", "3", "A=1 && x\n", "A=3\n", true},
+		{file.Settings{Path: "/f"}, "A", "3", "[ -f x ] && . x\nA=1\n", "A=3\n[ -f x ] && . x\nA=1\n", true},
+		{file.Settings{Path: "/f"}, "A", "3", "A=3\n[ -f x ] && A=1\n", "A=3\n[ -f x ] && A=1\n", true},
+		{file.Settings{Path: "/f"}, "A", "3", "A=3\n[ -f x ] && A=$A:1\n", "A=3\n[ -f x ] && A=$A:1\n", false},
+		{file.Settings{Path: "/f.sh"}, "A", "$A:3", "A=1; export A\n", "A=$A:3; export A\n", false},
 		{file.Settings{Path: "/f"}, "A", "3", "A='1 B=2'\n", "A=3\n", false},
 		{file.Settings{Path: "/f"}, "a", "3", "a=1; b=2\n", "a=3\n", false},
 		{file.Settings{Path: "/f"}, "Environment", "A=3", "Environment=A=1 B=2\n", "Environment=A=3\n", false},
@@ -108,7 +112,7 @@ func TestSettingsThatMayBeSeveral(t *testing.T) {
 	}
 }
 
-// Unless the task refuses, or warns of a condition, a shell gets the key's value, and the same values as before for all others.
+// Unless the task refuses, a shell gets the same values as before for all other keys. Unless it warns, it gets the key's value.
 func TestShellKeepsOtherVariables(t *testing.T) {
 	statement := rapid.SampledFrom([]string{"A=1", "A='x; y'", "B=2", "A=1 B=4", "C=5 A=$(echo 1; :)", "export A", "export A B", "export C=6", "export A=1", "true", "true && B=7", "A=1 && C=8", "if true; then A=9; fi", "[ -d / ] && C=9"})
 	rapid.Check(t, func(t *rapid.T) {
@@ -118,10 +122,13 @@ func TestShellKeepsOtherVariables(t *testing.T) {
 		}
 		w := rapid.SampledFrom([]file.Setting{{Key: "A", Value: "3"}, {Key: "A", Absent: true}}).Draw(t, "setting")
 		got, warning := settled(t, file.Settings{Path: "/f.sh", Settings: []file.Setting{w}}, text+"\n")
-		if got == refused || strings.Contains(text, "then A=9") && strings.Contains(warning, "on a condition") {
+		if got == refused {
 			return
 		}
-		const show = "\necho \"$A,$B,$C\")\n"
+		show := "\necho \"$A,$B,$C\")\n"
+		if strings.Contains(warning, "another value") {
+			show = "\necho \",$B,$C\")\n"
+		}
 		out, err := exec.Command("env", "-i", "sh", "-c", "("+text+"\nA="+w.Value+show+"("+got+show).CombinedOutput()
 		if want, have, _ := strings.Cut(strings.TrimSpace(string(out)), "\n"); err != nil || have != want {
 			t.Fatalf("%q becomes %q: %s, %v", text, got, out, err)
