@@ -236,6 +236,8 @@ func (h *Host) expand(b *branch, r Result, stageTags []string) (work []Work, e p
 	switch {
 	case len(h.Handlers) > len(handlers) || h.Rolling != rolling:
 		h.AddError(errors.New("declare handlers and rolling updates outside After, so that the next run finds them after a crash"))
+	case len(p.asked.needs) > 0 && program.IsResult(p.asked.needs[0].Name):
+		h.AddError(fmt.Errorf("the %s is not known: call Play.Result for that step in Build", p.asked.needs[0]))
 	case len(p.asked.needs) > 0:
 		h.AddError(fmt.Errorf("the fact %s is not known: ask for it outside After", p.asked.needs[0]))
 	}

@@ -12,7 +12,8 @@ import (
 // hostBranch is such a function on one host.
 type hostBranch struct {
 	*branch
-	host *Host
+	host      *Host
+	stageTags []string
 }
 
 // branches returns those of the user's code.
@@ -21,7 +22,7 @@ func (p *Play) branches() (all []hostBranch) {
 		for _, h := range s.Hosts {
 			for _, w := range h.Work {
 				if w.branch != nil && !w.isBuiltIn() {
-					all = append(all, hostBranch{w.branch, h})
+					all = append(all, hostBranch{w.branch, h, s.Tags})
 				}
 			}
 		}
@@ -41,9 +42,10 @@ func (p *Play) warnOfSplitBranches(all []hostBranch) {
 	}
 	for _, b := range all {
 		switch {
+		case slices.Contains(slices.Concat(b.source.tags...), Never): // the recipe expects its step to be left out
 		case keptBranches[b.branch] && !keptSteps[b.of.options] && b.source.hasOutput():
 			p.warnOfEmptyResult(b.of)
-		case !keptBranches[b.branch] && len(p.filter.Stages) == 0 && b.hasSelectedWork():
+		case !keptBranches[b.branch] && len(p.filter.Stages) == 0 && !b.isSkipped() && b.hasSelectedWork():
 			p.Warn("%s", warning.UnselectedResult.Labelf("%s: the tags select a task in this function of After, but that does not run without %s; give that step the same tag",
 				b.caller.Short(), b.of.title))
 		}
@@ -59,6 +61,11 @@ func (w Work) hasOutput() bool {
 	task := undelegated(w.Task)
 	_, inYAML := task.(program.Flow)
 	return w.options != nil && (inYAML || !mayChange(task) || settledPlan(task).Always)
+}
+
+// isSkipped reports whether [Filter.SkipTags] leaves out its step.
+func (b hostBranch) isSkipped() bool {
+	return !Filter{Tags: []string{"all", Never}, SkipTags: b.host.play.filter.SkipTags}.keeps(b.source, b.stageTags)
 }
 
 // hasSelectedWork reports whether a pure function adds a task that the filter selects by its own tags.

@@ -26,6 +26,8 @@ func TestFilterThatSeparatesAfterFromItsStepWarns(t *testing.T) {
 				h.Do(file.Content{Path: "/etc/token", Body: r.Stdout})
 				return nil
 			})
+			reset := h.Task(command.Run{Name: "reset", Script: "true"}).Tags(recipes.Never)
+			h.After(reset, func(*recipes.Host, recipes.Result) error { return nil })
 			h.After(conf, func(*recipes.Host, recipes.Result) error { return nil })
 			return nil
 		}))
@@ -38,6 +40,7 @@ func TestFilterThatSeparatesAfterFromItsStepWarns(t *testing.T) {
 		{skip: "conf"},
 		{tags: "token"},
 		{tags: "conf port"},
+		{tags: "conf", skip: "port"},
 		{stages: "write", want: empty},
 		{skip: "token", want: empty},
 		{tags: "conf", want: "that does not run without command port"},

@@ -2,13 +2,16 @@ package runner_test
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/facts"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -296,5 +299,61 @@ func TestDeferredTaskSeesTheEarlierWorkOfItsHost(t *testing.T) {
 				t.Errorf("second run: %v %v", counts, err)
 			}
 		})
+	}
+}
+
+// asking returns a deferred task that notes each of its queries, and passes the answer to build.
+func (l *lab) asking(name string, from inventory.Host, source sh.Script, build func(string) tasks.Task) recipes.Deferred {
+	return recipes.Deferred{
+		Name: name, From: []inventory.Host{from}, Source: "echo >>" + sh.Word(l.path("a", "queries")) + "; " + source,
+		Make: func(answers []recipes.Answer) (recipes.Resolved, error) {
+			if answers[0].Err != nil {
+				return recipes.Resolved{}, answers[0].Err
+			}
+			return recipes.Resolved{Task: build(answers[0].Printed)}, nil
+		},
+	}
+}
+
+func TestSeriesOfDeferredChangesAsksALinearNumberOfTimes(t *testing.T) {
+	t.Parallel()
+	const count = 12
+	l := newLab(t, "a")
+	l.write("a", "0", "word\n")
+	_, _, err := l.runRecipe(false, func(p *recipes.Play) error {
+		return p.On("a", asRole(func(h *recipes.Host) {
+			for i := range count {
+				source := sh.Cmd("cat", l.path("a", fmt.Sprint(i))) + " || true"
+				h.Do(l.asking(fmt.Sprint("copy ", i), h.Host, source, func(text string) tasks.Task {
+					return l.word("a", fmt.Sprint(i+1), strings.Fields(text)[0]) // it panics for an early answer
+				}))
+			}
+		}))
+	})
+	queries := len(l.read("a", "queries"))
+	if err != nil || l.read("a", fmt.Sprint(count)) != "word\n" || queries > 3*count {
+		t.Errorf("%d queries: %v", queries, err)
+	}
+}
+
+func TestDeferredTaskThatAsksWhatItsDrainStops(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a")
+	l.write("a", "up", "v1\n")
+	up := l.path("a", "up")
+	site := recipe(func(p *recipes.Play) error {
+		return p.On("a", asRole(func(h *recipes.Host) {
+			h.RollingUpdate(&recipes.Rolling{
+				Name: "web", Before: []tasks.Task{file.Absent{Path: up}}, After: []tasks.Task{l.word("a", "up", "v2")},
+			})
+			h.Do(l.asking("note the version", h.Host, sh.Cmd("cat", up), func(text string) tasks.Task {
+				return l.word("a", "version", strings.TrimSpace(text))
+			}))
+		}))
+	})
+	result, err := l.client(runner.Options{}).Apply(t.Context(), site)
+	got := l.read("a", "version") + l.read("a", "up")
+	if err != nil || got != "v1\nv2\n" || !strings.Contains(fmt.Sprint(result.Warnings), "uses the answers from before") {
+		t.Errorf("%q with the warnings %q: %v", got, result.Warnings, err)
 	}
 }

@@ -42,6 +42,7 @@ const (
 	DerivedDefault         Name = "derived-default"
 	DroppedScript          Name = "dropped-script"
 	DuplicateKey           Name = "duplicate-key"
+	EarlyAnswer            Name = "early-answer"
 	ExperimentalProvider   Name = "experimental-provider"
 	FactCache              Name = "fact-cache"
 	FailedNotifier         Name = "failed-notifier"
@@ -135,7 +136,7 @@ const (
 func Names() []Name {
 	return []Name{
 		AfterVariable, AnsibleDifference, AnsibleVersion, BastionKey, BeyondPlan, BrokenInclude, BuildState, CAExpiry, ClusterOverride, CorosyncChange, DanglingLink, DatabaseEncoding, DatabaseHost, DatabaseNoPassword, DatabasePrivilege, DatabaseSecondPassword, DecimalMode,
-		DefaultMode, DefaultStatsPassword, DerivedDefault, DroppedScript, DuplicateKey, ExperimentalProvider, FactCache, FailedNotifier, FailedPart, FenceRace, FencingOff, FilePermissions,
+		DefaultMode, DefaultStatsPassword, DerivedDefault, DroppedScript, DuplicateKey, EarlyAnswer, ExperimentalProvider, FactCache, FailedNotifier, FailedPart, FenceRace, FencingOff, FilePermissions,
 		FirewalldClients, FirewalldConflict, ForeignLink, FormerLogin, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, HAProxySharedPort, HostRecord,
 		IdleNotifier, IgnoredGoRole, IgnoredInventory, IgnoredPlugin, IgnoredSetting, InheritedPaid, InventoryProgram, IrreversibleChange, JoinedLines,
 		Leftover, LeftoverHandler, LeftoverKept, LinkDown, LocalFile, LockHeld, MaintenanceMode, MissingHandler, MissingValue, MixedVersions, MoveRolledBack, NameResolution, NoCrashTest,

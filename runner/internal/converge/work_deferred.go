@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
@@ -18,8 +20,8 @@ import (
 // A deferred task is built from what other hosts print when the run reaches it. For example, a node joins a
 // cluster with the token that the first node prints.
 //
-// Invariant: the task is built only after the host's earlier work, and the secrets among the answers are masked
-// before anything is reported. In a check, it waits if a planned change may supply a missing answer.
+// Invariant: the task is built from answers that the host's earlier work can no longer change, and their secrets are
+// masked before anything is reported. In a check, it waits if a planned change may supply a missing answer.
 
 // resolveAll builds the tasks of consecutive deferred items, which come next among all. Unless it returns an
 // error, at least the first is then resolved or reported.
@@ -28,14 +30,20 @@ func resolveAll(ctx context.Context, h *Host, items, all []*item) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
+	for _, it := range items {
+		it.queries++
+	}
 	for i, it := range items {
-		err := it.resolve(answers[i])
+		err := fault.Protect(func() error { return it.resolve(answers[i]) }) // its answers may be too early
 		if err == nil {
 			continue
 		}
 		dropped, probeErr := dropEarlyAnswers(ctx, h, items[:i+1], all)
 		if dropped || probeErr != nil {
 			return probeErr
+		}
+		if it.useEarlierTask(err) {
+			continue
 		}
 		if err := h.converge(ctx, items[:i]); err != nil { // they come first, and may be the fix
 			return err
@@ -50,25 +58,36 @@ func resolveAll(ctx context.Context, h *Host, items, all []*item) error {
 	return err
 }
 
-// dropEarlyAnswers takes items that have asked their hosts together. If one has asked the host's own machine, and
-// an earlier one may change that, it defers them again from there on.
+// dropEarlyAnswers takes items that have asked their hosts together. If one has asked a machine that an
+// earlier one may change, it defers them again from there on.
 func dropEarlyAnswers(ctx context.Context, h *Host, items, all []*item) (dropped bool, err error) {
 	items = slices.DeleteFunc(slices.Clone(items), func(it *item) bool { return it.reported })
-	if len(items) < 2 || !slices.ContainsFunc(items[1:], (*item).asksOwnMachine) {
+	if len(items) < 2 {
 		return false, nil
 	}
 	w := h.remaining(all)
 	_, err = h.observeAhead(ctx, w.chain, w.beyond) // the next step would make this round trip
-	mayChange := false
+	changesOwn, changesAny := err != nil, err != nil
 	for i, it := range items {
-		if mayChange && it.asksOwnMachine() {
-			deferAgain(items[i:])
+		if i > 0 && (changesAny || changesOwn && it.asksOwnMachine()) {
+			for _, later := range items[i:] {
+				later.deferAgain()
+			}
 			return true, err
 		}
-		mayChange = mayChange || err != nil || it.seen == nil || !it.plan().settled()
+		if it.seen == nil || it.task == nil {
+			changesAny = true
+		} else if p := it.plan(); !p.settled() {
+			changesOwn = true
+			changesAny = effect.Altering(it.effects(p.from), p.harmless()) == effect.Network
+		}
 	}
 	return false, err
 }
+
+// asksAlone reports whether the item has asked so often that it now waits for its turn. Otherwise a long
+// series of changes would take a quadratic number of queries.
+func (it *item) asksAlone() bool { return it.queries >= 2 }
 
 func (it *item) asksOwnMachine() bool {
 	return slices.ContainsFunc(it.step.Query.From, func(from inventory.Host) bool {
@@ -76,14 +95,24 @@ func (it *item) asksOwnMachine() bool {
 	})
 }
 
-// deferAgain drops the tasks that the open ones among some items have built.
-func deferAgain(items []*item) {
-	for _, it := range items {
-		if it.step.Query != nil && !it.reported {
-			it.task = nil
-			it.invalidate()
-		}
+// deferAgain drops the task that a deferred item has built.
+func (it *item) deferAgain() {
+	it.task = nil
+	it.invalidate()
+}
+
+// useEarlierTask follows a failure to build a task in a rolling update, and reports whether it has one from before
+// the drain. That may have stopped the service which the task asks.
+func (it *item) useEarlierTask(failure error) bool {
+	if it.beforeDrain == nil {
+		return false
 	}
+	it.host.events.Warn(warning.EarlyAnswer.Labelf("%s: %s uses the answers from before the rolling update, since it cannot be built now: %v",
+		it.host.Name, it.step.Title, failure))
+	it.task = it.beforeDrain
+	it.revision++
+	it.invalidate()
+	return true
 }
 
 // resolve builds a deferred task from the answers.

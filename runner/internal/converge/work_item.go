@@ -32,6 +32,8 @@ type item struct {
 	task           tasks.Task // the step's task or, once a query is resolved, the one that it has built
 	revision       int        // see [session.Probe]
 	changingSource string     // check mode: a host that the task was built from, and that has planned changes
+	queries        int        // how often [resolveAll] has asked for it
+	beforeDrain    tasks.Task // that its query has built when its rolling update was probed; may be nil
 
 	// Set by the branch, the [inspection] or the [Update] that it belongs to:
 	expansion        *expansion // the work of a branch; nil until it is expanded

@@ -86,7 +86,9 @@ func (w *remainingWork) stopAt(items []*item) {
 	if w.next == nil {
 		w.next = items[0]
 		plain := func(it *item) bool { return it.delegation == nil && !it.contained() }
-		joins := func(it *item) bool { return it.deferred() && it.when == nil && plain(it) && plain(w.next) }
+		joins := func(it *item) bool {
+			return it.deferred() && !it.asksAlone() && it.when == nil && plain(it) && plain(w.next)
+		}
 		w.chain = leading(items, func(it *item) bool { return it == w.next || joins(it) })
 	}
 	w.ended = true

@@ -117,7 +117,9 @@ func (u *Update) collectTask(ctx context.Context, it *item) (known bool, err err
 	// An error only makes the task count as a change. It comes up again when the task is due.
 	if needed && it.deferred() {
 		answers := ask(ctx, u.host, []*item{it})
-		if err := it.resolve(answers[0]); err != nil {
+		err := fault.Protect(func() error { return it.resolve(answers[0]) })
+		if err != nil {
+			it.beforeDrain = nil // the drain is not the cause
 			return false, nil
 		}
 	}
@@ -190,15 +192,27 @@ func (u *Update) Apply(ctx context.Context) {
 	u.finish(ctx)
 }
 
-// doWork builds the deferred tasks again, since [Update.probe] has done that before any change.
 func (u *Update) doWork(ctx context.Context) {
-	deferAgain(descendants(u.part.work))
+	if u.Changes { // otherwise the host is not drained, and other answers must not change it
+		u.deferAgain()
+	}
 	u.host.do(ctx, u.part.work)
+}
+
+// deferAgain drops the deferred tasks that [Update.probe] has built, since changes have come or will come in between.
+func (u *Update) deferAgain() {
+	for _, it := range descendants(u.part.work) {
+		if it.step.Query != nil && it.task != nil && !it.reported {
+			it.beforeDrain = it.task
+			it.deferAgain()
+		}
+	}
 }
 
 // confirm reports whether the update is still due after those of other hosts. A task
 // that cannot be planned fails here, before the host is drained for it.
 func (u *Update) confirm(ctx context.Context) bool {
+	u.deferAgain()
 	u.host.attempt(ctx, u.part.first(), func() error {
 		if err := u.probe(ctx); err != nil || !u.Changes || len(u.part.before) == 0 {
 			return err
