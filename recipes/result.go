@@ -41,9 +41,9 @@ func resultOf(s Step, r program.Result) (Result, error) {
 //
 // The function should be pure, since hrun may call it more than once. If its source shows that
 // it is, hrun also calls it with results that it only expects, to save round trips. It calls
-// one at a time. The function may notify the host's handlers, but not declare or rearrange one, ask
-// for new facts, or add stages or work for another host. In check mode, the work is reported as
-// waiting if the result depends on a change that has not been made.
+// one at a time. The function may notify the host's handlers, but not declare one, or change
+// its Name or Rolling. Nor may it ask for new facts, or add stages or work for another host. In check
+// mode, the work is reported as waiting if the result depends on a change that has not been made.
 //
 // The zero Step is Skipped. A step of an earlier stage that runs once has the result of the host that ran it, which is
 // passed on as by [Play.Result].

@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/facts"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -355,5 +356,64 @@ func TestDeferredTaskThatAsksWhatItsDrainStops(t *testing.T) {
 	got := l.read("a", "version") + l.read("a", "up")
 	if err != nil || got != "v1\nv2\n" || !strings.Contains(fmt.Sprint(result.Warnings), "uses the answers from before") {
 		t.Errorf("%q with the warnings %q: %v", got, result.Warnings, err)
+	}
+}
+
+func TestDeferredTaskSeesWhatAnEarlierScriptDoesToAnotherMachine(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a", "b")
+	l.write("b", "members", "b\n")
+	members := sh.Word(l.path("b", "members"))
+	server := l.host[1]
+	server.Connection.Kind = inventory.SSH // only to count as another machine; the run connects as its inventory says
+	_, _, err := l.runRecipe(false, func(p *recipes.Play) error {
+		return p.On("a", asRole(func(h *recipes.Host) {
+			h.Do(l.asking("join", server, "true", func(string) tasks.Task {
+				return command.Run{Name: "join", Script: "echo a >" + members}
+			}))
+			h.Do(l.asking("list", server, "cat "+members, func(text string) tasks.Task {
+				return l.word("a", "members", strings.TrimSpace(text))
+			}))
+		}))
+	})
+	if got := l.read("a", "members"); err != nil || got != "a\n" {
+		t.Errorf("%q: %v", got, err)
+	}
+}
+
+// Host b is in sync when the update begins, and only has the gate of an earlier run pending.
+func TestResumedHostIsDrainedForAnAnswerThatHasChanged(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a", "b")
+	l.write("a", "version", "1\n")
+	site := func(p *recipes.Play) error {
+		return p.On("all", asRole(func(h *recipes.Host) {
+			gate := sh.Cmd("test", "-e", l.path("a", "healthy"))
+			if h.Name == "a" {
+				gate += " && echo 2 >" + sh.Word(l.path("a", "version"))
+				h.Do(l.word("a", "conf", "x"))
+			} else {
+				h.Do(l.asking("copy", l.host[0], sh.Cmd("cat", l.path("a", "version")), func(text string) tasks.Task {
+					return l.word("b", "version", strings.TrimSpace(text))
+				}))
+			}
+			h.RollingUpdate(&recipes.Rolling{
+				Name:   "web",
+				Before: []tasks.Task{l.appending(h.Name, "drain", "true")},
+				Gate:   []tasks.Task{command.Run{Name: "gate", Script: gate}},
+			})
+		}))
+	}
+	for _, host := range []string{"b", "a"} {
+		_, err := l.apply(t.Context(), runner.Options{Limit: host}, site)
+		if err == nil {
+			t.Fatalf("the gate of %s has passed", host)
+		}
+	}
+	l.write("a", "healthy", "")
+	_, err := l.apply(t.Context(), runner.Options{}, site)
+	drains := strings.Count(l.read("b", "log"), "drain")
+	if got := l.read("b", "version"); err != nil || got != "2\n" || drains != 2 {
+		t.Errorf("version %q after %d drains: %v", got, drains, err)
 	}
 }

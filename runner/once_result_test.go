@@ -115,3 +115,33 @@ func TestNestedAfterInAOnceStage(t *testing.T) {
 		t.Errorf("%q: %v", got, err)
 	}
 }
+
+func TestNestedAfterNeedsTheResultOfAnEarlierOnceStageFromBuild(t *testing.T) {
+	t.Parallel()
+	for _, asks := range []bool{false, true} {
+		l := newLab(t, "a", "b")
+		_, err := l.apply(t.Context(), runner.Options{}, func(p *recipes.Play) error {
+			reads := map[string]recipes.Step{}
+			p.StageOnce("once", l.host, asRole(func(h *recipes.Host) {
+				reads[h.Name] = h.Task(command.Read{Name: "read", Script: "printf x"})
+			}))
+			if asks {
+				if _, known := p.Result(reads["a"]); !known {
+					return nil
+				}
+			}
+			return p.On("all", asRole(func(h *recipes.Host) {
+				h.After(h.Task(l.word(h.Name, "first", "1")), func(h *recipes.Host, _ recipes.Result) error {
+					h.After(reads[h.Name], func(h *recipes.Host, r recipes.Result) error {
+						h.Do(l.word(h.Name, "second", r.Stdout))
+						return nil
+					})
+					return nil
+				})
+			}))
+		})
+		if asks && (err != nil || l.read("b", "second") != "x\n") || !asks && !strings.Contains(fmt.Sprint(err), "call Play.Result for that step in Build") {
+			t.Errorf("Build asks: %t: %v", asks, err)
+		}
+	}
+}

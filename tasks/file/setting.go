@@ -140,7 +140,10 @@ func (f form) set(old []string, w Setting, uncomment bool) (lines []string, warn
 	for _, i := range slices.Backward(r.set) {
 		a := f.read(lines[i], w.Key)
 		c, shared := f.share(lines[i], w)
-		correct := a.has(w.Value) && !shared || shared && c.has(w.Value) && c.alone
+		correct := a.has(w.Value)
+		if shared {
+			correct = c.has(w.Value) && c.alone
+		}
 		if !shared && (i != keep || !correct) && f.doubts(a, w) {
 			warning = fmt.Sprintf("all that follows %s= on line %d counts as its value; if a shell reads the file, that drops other variables or commands, so give them lines of their own", w.Key, i+1)
 		}
@@ -179,7 +182,7 @@ func (f form) set(old []string, w Setting, uncomment bool) (lines []string, warn
 	if i := r.unclear; i >= 0 && !slices.Equal(lines, old) {
 		return nil, "", fmt.Errorf("line %d, %q, may continue the previous setting: if it is a separate setting, indent it like that one; otherwise join the two lines", i+1, old[i])
 	}
-	if i := f.overriding(lines, w); i >= 0 {
+	if i := f.overriding(lines, w); i >= 0 && warning == "" {
 		warning = fmt.Sprintf("line %d may give %s another value; to change it, use file.Line or file.Replace", i+1, w.Key)
 	}
 	return lines, warning, nil

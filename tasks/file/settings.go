@@ -42,10 +42,12 @@ import (
 // To a shell, "A=1; B=2" and "A=1 B=2" set two variables; to most other
 // programs, they set one. A file counts as shell if it has a name such as *.sh
 // or .profile, a "#!" line, an "export" of the key, or a line such as ". file",
-// "if ...; then" or "[ ... ] && ...". In a line that starts with the key, the task
-// then changes or removes only that assignment. It refuses "A=1 command" and
-// "export A=1 B=2". It edits no other line, and none after "[ ... ] && ...", but
-// warns if one may override the setting.
+// "if ...; then" or "[ ... ] && ...".
+//
+// In a shell file, the task only edits lines that start with the key, and keeps
+// their other commands. It refuses "A=1 command" and "export A=1 B=2". A line
+// such as "[ ... ] && ..." counts as a heading, so nothing below it is edited.
+// The task warns if a later line may override the setting.
 //
 // A file in /etc/default, /etc/sysconfig or /etc/conf.d, or one that exports
 // only other keys, may not be for a shell, so only a list of variables in

@@ -92,18 +92,29 @@ var variableUse = lazyregexp.New(`\$\{?(\w+)`)
 // doubts reports whether a line that counts as one value looks like several
 // variables or commands, and the new value does not.
 func (f form) doubts(a assignment, w Setting) bool {
-	several := func(line string) bool {
-		commands := shellCommands(line)
-		for i, c := range commands {
-			for j, word := range c.words {
-				if i+j > 0 && capitals().MatchString(word.text) || c.end == "&&" || c.end == "||" {
-					return true
-				}
-			}
-		}
+	if f.shell == ruledOut || !capitals().MatchString(a.code) || looksLikeSeveral(f.line(w)) {
 		return false
 	}
-	return f.shell != ruledOut && capitals().MatchString(a.code) && several(a.code+a.comment) && !several(f.line(w)) && (w.Absent || several(a.code))
+	dropsComment := w.Absent // what follows " ;" may be more commands
+	return looksLikeSeveral(a.code+a.comment) && (dropsComment || looksLikeSeveral(a.code))
+}
+
+// looksLikeSeveral reports whether a line has "&&", "||" or a further variable
+// in capitals.
+func looksLikeSeveral(line string) bool {
+	for i, c := range shellCommands(line) {
+		if c.end == "&&" || c.end == "||" {
+			return true
+		}
+		further := c.words
+		if i == 0 {
+			further = further[1:]
+		}
+		if slices.ContainsFunc(further, func(w shellWord) bool { return capitals().MatchString(w.text) }) {
+			return true
+		}
+	}
+	return false
 }
 
 // overriding returns a line of a shell file that may set the key after the
@@ -146,7 +157,8 @@ type sharedLine struct {
 	removable bool // the rest of the line means the same without it
 }
 
-// share takes a line that starts with the key apart, if it is such a line.
+// share splits a line into its commands. It reports false unless that is a
+// [sharedLine] of the setting.
 func (f form) share(line string, w Setting) (s sharedLine, ok bool) {
 	own := shellCommands(variableOf(w.Key) + "=" + w.Value)
 	if f.shell < likely || len(own) != 1 || len(own[0].words) != 1 {
