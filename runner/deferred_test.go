@@ -359,6 +359,32 @@ func TestDeferredTaskThatAsksWhatItsDrainStops(t *testing.T) {
 	}
 }
 
+func TestDeferredTaskMayRefuseWhatItFindsAfterItsDrain(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a")
+	l.write("a", "members", "3\n")
+	l.write("a", "version", "1\n")
+	_, _, err := l.runRecipe(false, func(p *recipes.Play) error {
+		return p.On("a", asRole(func(h *recipes.Host) {
+			h.RollingUpdate(&recipes.Rolling{
+				Name: "db", Before: []tasks.Task{l.word("a", "members", "1")}, After: []tasks.Task{l.word("a", "members", "3")},
+			})
+			h.Do(recipes.Deferred{
+				Name: "upgrade", From: []inventory.Host{h.Host}, Source: sh.Cmd("cat", l.path("a", "members")),
+				Make: func(answers []recipes.Answer) (recipes.Resolved, error) {
+					if answers[0].Printed != "3\n" {
+						return recipes.Resolved{}, errors.New("no quorum")
+					}
+					return recipes.Resolved{Task: l.word("a", "version", "2")}, nil
+				},
+			})
+		}))
+	})
+	if version := l.read("a", "version"); err == nil || !strings.Contains(err.Error(), "no quorum") || version != "1\n" {
+		t.Errorf("version %q: %v", version, err)
+	}
+}
+
 func TestDeferredTaskSeesWhatAnEarlierScriptDoesToAnotherMachine(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b")

@@ -42,7 +42,8 @@ func resolveAll(ctx context.Context, h *Host, items, all []*item) error {
 		if dropped || probeErr != nil {
 			return probeErr
 		}
-		if it.useEarlierTask(err) {
+		if it.beforeDrain != nil && countAnswers(answers[i]) < it.answered {
+			it.useEarlierTask(err)
 			continue
 		}
 		if err := h.converge(ctx, items[:i]); err != nil { // they come first, and may be the fix
@@ -101,18 +102,23 @@ func (it *item) deferAgain() {
 	it.invalidate()
 }
 
-// useEarlierTask follows a failure to build a task in a rolling update, and reports whether it has one from before
-// the drain. That may have stopped the service which the task asks.
-func (it *item) useEarlierTask(failure error) bool {
-	if it.beforeDrain == nil {
-		return false
+// countAnswers returns on how many hosts a source has succeeded and printed something.
+func countAnswers(answers []program.Answer) (n int) {
+	for _, a := range answers {
+		if a.Err == nil && strings.TrimSpace(a.Printed) != "" {
+			n++
+		}
 	}
-	it.host.events.Warn(warning.EarlyAnswer.Labelf("%s: %s uses the answers from before the rolling update, since it cannot be built now: %v",
+	return n
+}
+
+// useEarlierTask restores the task from before the drain, which may have stopped the service that the task asks.
+func (it *item) useEarlierTask(failure error) {
+	it.host.events.Warn(warning.EarlyAnswer.Labelf("%s: %s uses the answers from before the rolling update, since one is missing now: %v",
 		it.host.Name, it.step.Title, failure))
 	it.task = it.beforeDrain
 	it.revision++
 	it.invalidate()
-	return true
 }
 
 // resolve builds a deferred task from the answers.
@@ -134,6 +140,7 @@ func (it *item) resolve(answers []program.Answer) error {
 		mask.Infer(inferrer.InferredSecrets()...)
 	}
 	it.task = task
+	it.answered = countAnswers(answers)
 	it.changingSource = firstChanging(it.host, q.From)
 	it.revision++
 	it.invalidate()

@@ -34,6 +34,7 @@ type item struct {
 	changingSource string     // check mode: a host that the task was built from, and that has planned changes
 	queries        int        // how often [resolveAll] has asked for it
 	beforeDrain    tasks.Task // that its query has built when its rolling update was probed; may be nil
+	answered       int        // how many hosts had an answer when its query last built a task
 
 	// Set by the branch, the [inspection] or the [Update] that it belongs to:
 	expansion        *expansion // the work of a branch; nil until it is expanded
