@@ -1,12 +1,14 @@
 package recipes
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"strconv"
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes/internal/captured"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -209,9 +211,13 @@ func (l *lowering) branch(s *program.Step, b *branch) *program.Branch {
 		}
 		return e, err
 	}
+	var fn captured.Function
+	if l.host.play != nil {
+		fn = l.host.play.sourceOf(b)
+	}
 	return &program.Branch{
 		Of: b.of.options.name, OfTitle: b.of.title, Once: b.effects.Once, Source: source, KeepsNothing: b.keepsNothing,
-		MayConceal: l.host.play != nil && l.host.play.sourceOf(b).Conceals, Expand: expand,
+		Code: cmp.Or(fn.Digest, b.caller.Function()), MayConceal: fn.Conceals, Expand: expand,
 	}
 }
 

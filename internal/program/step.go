@@ -193,6 +193,7 @@ type Branch struct {
 	Of, OfTitle string      // the name and the title of that step
 	Once        bool        // it adds to a list or a count of the program
 	Source      AfterSource // zero if that was not found
+	Code        string      // changes when the function is edited; without its source, the name of the caller
 
 	// KeepsNothing says that the function's source shows that it only adds work. Any other
 	// might keep a result that is only expected, so a host calls it only once it has reached it.

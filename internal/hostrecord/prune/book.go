@@ -271,5 +271,6 @@ func (d *Description) confirmed(c, earlier claim, u *use) claim {
 	c.changed = !isPath(c.Resource) && (earlier.changed || u.changed)
 	c.variants = withKey(earlier.variants, d.Variant)
 	c.places = withKey(earlier.places, d.placeKey())
+	c.branches = d.branches
 	return c
 }

@@ -17,10 +17,10 @@ import (
 //	end
 //
 // Keys are hexadecimal, and commas join those of a list. FLAGS has "v" for [Maker.Varies], "c" for changed,
-// "r" if WITHIN ends with [Maker.Role], and one "p" for each place at the end of VARIANTS. "-" stands for
-// nothing. The name is quoted as in Go.
+// "r" if WITHIN ends with [Maker.Role], one "b" for each branch at the end of LIKE, and one "p" for each place
+// at the end of VARIANTS. "-" stands for nothing. The name is quoted as in Go.
 //
-// Places have no field of their own, since earlier releases would then stop storing claims, without a warning.
+// Branches and places have no fields of their own, since earlier releases would then stop storing claims, without a warning.
 const (
 	header  = "claims 1\n"
 	trailer = "end\n"
@@ -44,6 +44,7 @@ type claim struct {
 	Maker
 	variants []Key // of the runs that have, the latest last
 	places   []Key // from which they have; empty if an earlier release has written the claim
+	branches []Key // that the latest has had; see [Description.AddBranch]
 	changed  bool  // one of them has changed it; not set for a path, since the record knows better
 }
 
@@ -60,9 +61,10 @@ func (c claim) line() string {
 		flags += "r"
 		within = append(slices.Clip(within), c.Role)
 	}
-	flags += strings.Repeat("p", len(c.places))
+	flags += strings.Repeat("b", len(c.branches)) + strings.Repeat("p", len(c.places))
+	like := slices.Concat(c.Like, c.branches)
 	variants := slices.Concat(c.variants, c.places)
-	return fmt.Sprintf("%s %s %s %s %s %s %+q\n", c.Kind, flags, c.Task, joinKeys(within), joinKeys(c.Like), joinKeys(variants), c.Name)
+	return fmt.Sprintf("%s %s %s %s %s %s %+q\n", c.Kind, flags, c.Task, joinKeys(within), joinKeys(like), joinKeys(variants), c.Name)
 }
 
 func joinKeys(keys []Key) string {
@@ -138,15 +140,18 @@ func parseClaim(line string) (c claim, ok bool) {
 	if err != nil || len(lists[0]) != 1 {
 		return claim{}, false
 	}
-	c.Maker = Maker{Task: lists[0][0], Within: lists[1], Like: lists[2], Varies: strings.Contains(fields[1], "v")}
+	c.Maker = Maker{Task: lists[0][0], Within: lists[1], Varies: strings.Contains(fields[1], "v")}
 	if last := len(c.Within) - 1; last >= 0 && strings.Contains(fields[1], "r") {
 		c.Role = c.Within[last]
 		c.Within = c.Within[:last]
 	}
+	like := len(lists[2]) - strings.Count(fields[1], "b")
 	variants := len(lists[3]) - strings.Count(fields[1], "p")
-	if variants < 0 {
+	if like < 0 || variants < 0 {
 		return claim{}, false
 	}
+	c.Like = lists[2][:like]
+	c.branches = lists[2][like:]
 	c.variants = lists[3][:variants]
 	c.places = lists[3][variants:]
 	c.changed = strings.Contains(fields[1], "c")

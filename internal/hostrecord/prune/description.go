@@ -104,6 +104,8 @@ type Description struct {
 	managed map[string]map[effect.Resource]*use // by the inventory name of the machine
 	needed  map[effect.Resource]bool            // on any of those machines
 
+	branches []Key // sorted; see [Description.AddBranch]
+
 	undeclared string // the name of a task that may manage any path; may be empty
 
 	ran      map[Key]bool
@@ -267,6 +269,15 @@ func (d *Description) Named(task Key, known bool) {
 func (d *Description) Doubt(keys ...Key) {
 	for _, k := range keys {
 		d.doubts[k] = true
+	}
+}
+
+// AddBranch notes the code of a function of After. Its work depends on a result, so it may have any task that was
+// last seen before that code.
+func (d *Description) AddBranch(code Key) {
+	i, found := slices.BinarySearch(d.branches, code)
+	if !found {
+		d.branches = slices.Insert(d.branches, i, code)
 	}
 }
 

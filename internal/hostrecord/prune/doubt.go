@@ -62,12 +62,19 @@ func (d *Description) doubtOfTask(c claim) doubt {
 		return doubt{reason: "the variables of its task may not have been loaded"}
 	case d.inDoubt(c):
 		return doubt{reason: "its task may only have been left out"}
+	case d.hasNewBranch(c):
+		return doubt{reason: "its task may have moved into a function of After that is new or was edited"}
 	case !slices.Contains(c.variants, d.Variant):
 		return doubt{reason: "it is from a run with other extra variables or facts"}
 	case d.undeclared != "" && isPath(c.Resource):
 		return doubt{reason: d.undeclared + " does not declare its Effects, and so may manage it"}
 	}
 	return doubt{}
+}
+
+// hasNewBranch reports whether the run has a function of After that was not there when a claim was last confirmed.
+func (d *Description) hasNewBranch(c claim) bool {
+	return !d.ran[c.Task] && slices.ContainsFunc(d.branches, func(k Key) bool { return !slices.Contains(c.branches, k) })
 }
 
 // releases reports whether a claim has lapsed, provided that nothing describes its resource.

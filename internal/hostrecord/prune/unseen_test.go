@@ -167,28 +167,76 @@ func (l *lab) afterResult(add func(*recipes.Host)) recipes.Recipe {
 	})
 }
 
-func TestTaskThatMovesIntoAFunctionKeepsItsFile(t *testing.T) {
+func TestTaskThatMovesIntoAListOfAFunctionKeepsItsFile(t *testing.T) {
 	for name, source := range map[string]func(*recipes.Host) recipes.Step{
 		"that waits": unknown,
-		"that runs":  func(h *recipes.Host) recipes.Step { return h.Task(command.Read{Name: "read", Script: "true"}) },
+		"that runs":  read,
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t)
-			l.recipe = recipe(func(h *recipes.Host) { h.Do(l.content("moved"), l.content("dropped")) })
-			l.apply()
-			moved := filepath.Join(l.root, "moved")
-			l.recipe = recipe(func(h *recipes.Host) {
-				h.After(source(h).IgnoreFailure(), func(h *recipes.Host, r recipes.Result) error {
-					if r.Err != nil {
-						h.Do(file.Content{Path: moved, Body: "x", Mode: 0o644})
-					}
-					return nil
+			site := func(always, afterFailure []tasks.Task) recipes.Recipe {
+				return recipe(func(h *recipes.Host) {
+					h.Do(always...)
+					h.After(source(h).IgnoreFailure(), func(h *recipes.Host, r recipes.Result) error {
+						if r.Err != nil {
+							h.Do(afterFailure...)
+						}
+						return nil
+					})
 				})
-			})
+			}
+			l.recipe = site([]tasks.Task{l.content("moved"), l.content("dropped")}, nil)
+			l.apply()
+			l.recipe = site(nil, []tasks.Task{l.content("moved")})
 			l.apply()
 			l.expect("pruned", l.pruned(), "dropped")
 		})
 	}
+}
+
+func read(h *recipes.Host) recipes.Step { return h.Task(command.Read{Name: "read", Script: "true"}) }
+
+func TestTaskThatMovesIntoTheCodeOfAFunctionKeepsItsFile(t *testing.T) {
+	l := newLab(t)
+	l.recipe = recipe(func(h *recipes.Host) {
+		h.Do(l.content("moved"))
+		h.After(read(h), func(h *recipes.Host, r recipes.Result) error {
+			if r.Stdout == "primary" {
+				h.Do(l.content("other"))
+			}
+			return nil
+		})
+	})
+	l.apply()
+	l.recipe = recipe(func(h *recipes.Host) {
+		h.After(read(h), func(h *recipes.Host, r recipes.Result) error {
+			if r.Stdout == "primary" {
+				h.Do(l.content("other"), l.content("moved"))
+			}
+			return nil
+		})
+	})
+	l.apply()
+	l.expect("listed", l.listed(), "moved (its task may have moved into a function of After that is new or was edited)")
+	l.expect("pruned", l.pruned(), "")
+	before := l.tree()
+	l.apply(consents, func(s *settings) { s.record.PrunePaths = []string{l.root} })
+	l.expect("picked", missing(before, l.tree()), "moved")
+}
+
+func TestRoleThatLeavesWithItsFunctionIsPruned(t *testing.T) {
+	l := newLab(t)
+	stays := func(h *recipes.Host) { after(h, read(h), func(h *recipes.Host) { h.Do(l.content("kept")) }) }
+	l.recipe = recipe(func(h *recipes.Host) {
+		stays(h)
+		h.After(h.Task(l.content("dropped")), func(h *recipes.Host, _ recipes.Result) error {
+			h.Do(command.Run{Name: "run", Script: "true"})
+			return nil
+		})
+	})
+	l.apply()
+	l.recipe = recipe(stays)
+	l.expect("pruned", l.pruned(), "dropped")
 }
 
 func TestLeftoverBesideUnseenWorkCanBePicked(t *testing.T) {

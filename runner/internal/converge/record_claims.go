@@ -223,8 +223,8 @@ func (d *description) finish(h *Host, prunes bool) *prune.Description {
 	}
 	for _, it := range descendants(d.work) {
 		isSkipped := !it.reported || it.result.Skipped || it.result.Err != nil
-		if prunes && it.step.Kind == program.After {
-			d.addLikelyTasks(it)
+		if it.step.Kind == program.After {
+			d.addBranch(it, prunes)
 		}
 		switch {
 		case it.step.Kind == program.Stream && isSkipped:
@@ -248,10 +248,16 @@ func (it *item) hidesWork() bool {
 	return it.step.Kind == program.Stream && it.lazy && it.unknown
 }
 
-// addLikelyTasks keeps the files of the tasks that a branch has for other results. Their claims may be from before they were in it.
-func (d *description) addLikelyTasks(branch *item) {
-	for _, s := range branch.host.likelySteps(branch.step.Branch) {
-		d.of.Doubt(keyOf(s))
+// addBranch keeps the files of the tasks that may have moved into a branch since their claims were made.
+func (d *description) addBranch(it *item, prunes bool) {
+	b := it.step.Branch
+	if !b.Source.Idle && !it.dynamic { // the code of a nested one is part of the outer one
+		d.of.AddBranch(prune.KeyOf(b.Code))
+	}
+	if prunes { // a task may also move through a list that the function uses
+		for _, s := range it.host.likelySteps(b) {
+			d.of.Doubt(keyOf(s))
+		}
 	}
 }
 
