@@ -45,9 +45,10 @@ import (
 // "if ...; then" or "[ ... ] && ...".
 //
 // In a shell file, the task only edits lines that start with the key, and keeps
-// their other commands. It refuses "A=1 command" and "export A=1 B=2". A line
-// such as "[ ... ] && ..." counts as a heading, so nothing below it is edited.
-// The task warns if a later line may override the setting.
+// their other commands. It refuses "export A=1 B=2", and "A=1 command" unless
+// Value is that same text in quotes. A line such as "[ ... ] && ..." counts as
+// a heading, so nothing below it is edited. The task warns if a later line may
+// override the setting.
 //
 // A file in /etc/default, /etc/sysconfig or /etc/conf.d, or one that exports
 // only other keys, may not be for a shell, so only a list of variables in

@@ -168,6 +168,10 @@ func (f form) share(line string, w Setting) (s sharedLine, ok bool) {
 	if len(s.commands) == 0 || f.shell == likely && !onlyVariables(s.commands) || slices.ContainsFunc(s.commands, shellCommand.unquoted) {
 		return s, false
 	}
+	onlyLacksQuotes := len(s.commands) == 1 && !w.Absent && f.read(line, w.Key).value == strings.Trim(w.Value, `"'`)
+	if onlyLacksQuotes {
+		return s, false
+	}
 	isOwn := func(word shellWord) bool { return strings.HasPrefix(word.text, s.name+"=") }
 	first := s.commands[0]
 	assignments, program := first.assignments()

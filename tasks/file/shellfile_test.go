@@ -102,6 +102,9 @@ func TestSettingsThatMayBeSeveral(t *testing.T) {
 		{file.Settings{Path: "/f"}, "export A", "3", "export A=1; x\n", "export A=3; x\n", false},
 		{file.Settings{Path: "/f.sh"}, "A", "3 B=2", "A=1 B=2\n", "A=3 B=2\n", false},
 		{file.Settings{Path: "/f.sh"}, "A", "3; export A", "A=1; export A\n", "A=3; export A\n", false},
+		{file.Settings{Path: "/f.sh"}, "A", `"two words"`, "A=two words\n", "A=\"two words\"\n", false},
+		{file.Settings{Path: "/f.sh"}, "A", "'two words'", "A=two words # why\n", "A='two words' # why\n", false},
+		{file.Settings{Path: "/f.sh"}, "A", "'3'", "A='3'\nA=3 ; B=2\n", "A='3'\nB=2\n", false},
 		{file.Settings{Path: "/f.sh"}, "A", "3 # why", "A=1; B=2\n", "A=3; B=2\n", false},
 		{file.Settings{Path: "/etc/default/f", NoTrailingComments: true}, "A", "3", "A=1 B=2\n", "A=3\n", false},
 	} {
