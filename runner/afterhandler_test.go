@@ -157,3 +157,22 @@ func applyRoleLocally(t *testing.T, dir string, role recipes.Role, inPlaybook bo
 	_, err := runner.New(recipes.Must(inventory.Load(dir+"/hosts")), options).Apply(t.Context(), recipe)
 	return err
 }
+
+func TestAfterThatReplacesTheActionOfAHandlerInYAML(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	role := recipes.RoleFunc(func(h *recipes.Host) error {
+		hd := playbook.Handler(h, fmt.Sprintf("{name: log, copy: {content: old, dest: %q}}", dir+"/log"))
+		conf := h.Task(file.Content{Path: dir + "/conf", Body: "x"}).Notify(hd)
+		h.After(conf, func(*recipes.Host, recipes.Result) error {
+			hd.Action = logWord{Path: dir + "/log"}.with("new")
+			return nil
+		})
+		return nil
+	})
+	err := applyRoleLocally(t, dir, role, false)
+	logged, _ := os.ReadFile(dir + "/log")
+	if got := fmt.Sprint(err); len(logged) > 0 || !strings.Contains(got, `a function of After has changed the handler "log"`) {
+		t.Errorf("the handler has logged %q, and the run has ended with %s", logged, got)
+	}
+}

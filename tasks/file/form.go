@@ -127,7 +127,7 @@ func (f form) sshBlock(heading string) (id string, ok bool) {
 		criterion = strings.ToLower(criterion)
 		words[i] = strings.ToLower(words[i])
 		switch strings.TrimPrefix(criterion, "!") {
-		case "user", "group", "localuser", "rdomain", "exec", "tagged", "command":
+		case "user", "group", "localuser", "rdomain", "exec", "tagged", "command", "sessiontype", "version":
 			if attached {
 				words[i] = criterion + "=" + argument
 			} else {

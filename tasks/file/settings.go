@@ -83,8 +83,8 @@ type Settings struct {
 	//
 	// With a blank Separator, the rules of sshd_config(5) and ssh_config(5)
 	// apply: one "=" may come between key and value, and case matters in the
-	// patterns of Host and in the users, groups, routing domains, tags and
-	// commands of Match, but not in the rest of those lines.
+	// patterns of Host and in the arguments of Match other than hosts and
+	// addresses, but not in the rest of those lines.
 	IgnoreCase bool
 
 	// Uncomment adds a missing key by replacing its first commented-out

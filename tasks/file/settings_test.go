@@ -82,6 +82,7 @@ func TestSettingsAreEdited(t *testing.T) {
 		"words, in a match":            {sshd(file.Setting{Section: "Match User x", Key: "Port", Value: "23"}), "Port 1\nmatch user x\n  Port 1\nMatch all\n", "Port 1\nmatch user x\n  Port 23\nMatch all\n"},
 		"words, another user":          {sshd(file.Setting{Section: "Match User x", Key: "A", Value: "2"}), "Match User X\n A 1\nMatch User x\n A 1\n", "Match User X\n A 1\nMatch User x\n A 2\n"},
 		"words, another group":         {sshd(file.Setting{Section: "Match Group=x", Key: "A", Value: "2"}), "Match Group=X\n A 1\n", "Match Group=X\n A 1\n\nMatch Group=x\nA 2\n"},
+		"words, another version":       {sshd(file.Setting{Section: "Match version X*", Key: "A", Value: "2"}), "Match version x*\n A 1\n", "Match version x*\n A 1\n\nMatch version X*\nA 2\n"},
 		"words, both users":            {sshd(file.Setting{Section: "Match User x", Key: "A"}, file.Setting{Section: "Match User X", Key: "A"}), "", "Match User x\nA\n\nMatch User X\nA\n"},
 		"words, one block twice":       {sshd(file.Setting{Section: "Match Host h User x", Key: "A", Value: "2"}), "match host H user x\n A 1\nMatch Host h User x\n A 2\n", "match host H user x\nMatch Host h User x\n A 2\n"},
 		"section in another case":      {file.Settings{IgnoreCase: true, Settings: []file.Setting{{Section: "s", Key: "a", Value: "2"}}}, "[S]\nA=1\n", "[S]\nA=2\n"},
