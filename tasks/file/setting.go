@@ -1,6 +1,7 @@
 package file
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -128,11 +129,15 @@ func (f form) best(lines []string, set []int, w Setting) int {
 }
 
 // set returns the lines with the setting applied, and a warning if that may
-// have removed more than its value, or a later line may override it.
+// have removed more than its value, or another line may still set the key.
 func (f form) set(old []string, w Setting, uncomment bool) (lines []string, warning string, err error) {
 	lines = slices.Clone(old)
-	f.shell = f.weigh(lines, w)
-	r := f.find(lines, w)
+	visible := f.visible(lines, w)
+	f.shell = f.weigh(visible, w)
+	r := f.find(visible, w)
+	if len(r.set) > 1 && withoutDocuments(visible)[r.set[0]] != visible[r.set[0]] {
+		return nil, "", fmt.Errorf("lines %d and %d set %s, the first in a here-document; use file.Replace to change them", r.set[0]+1, r.set[1]+1, w.Key)
+	}
 	keep := -1
 	if !w.Absent && len(r.set) > 0 {
 		keep = f.best(lines, r.set, w)
@@ -170,9 +175,9 @@ func (f form) set(old []string, w Setting, uncomment bool) (lines []string, warn
 	case uncomment && r.commented >= 0:
 		held, _ := f.uncommented(lines[r.commented])
 		line := f.commented(f.line(w), w, f.read(held, w.Key).comment)
-		lines[r.commented] = like(lines[r.commented], f.indent(lines, r.commented)+line)
+		lines[r.commented] = like(lines[r.commented], f.indent(visible, r.commented)+line)
 	case r.end >= 0:
-		lines = insertAt(lines, r.end, f.indent(lines, r.end)+f.line(w))
+		lines = insertAt(lines, r.end, f.indent(visible, r.end)+f.line(w))
 	default:
 		if n := len(lines); n > 0 && strings.TrimSpace(lines[n-1]) != "" {
 			lines = insertAt(lines, n, "")
@@ -182,7 +187,13 @@ func (f form) set(old []string, w Setting, uncomment bool) (lines []string, warn
 	if i := r.unclear; i >= 0 && !slices.Equal(lines, old) {
 		return nil, "", fmt.Errorf("line %d, %q, may continue the previous setting: if it is a separate setting, indent it like that one; otherwise join the two lines", i+1, old[i])
 	}
-	if i := f.overriding(lines, w); i >= 0 && warning == "" {
+	visible = f.visible(lines, w)
+	if w.Absent && !slices.Equal(visible, lines) {
+		if left := f.find(lines, w).set; len(left) > 0 {
+			warning = cmp.Or(warning, fmt.Sprintf("line %d sets %s in a here-document, and stays; to remove it, use file.Line or file.Replace", left[0]+1, w.Key))
+		}
+	}
+	if i := f.overriding(visible, w); i >= 0 && warning == "" {
 		warning = fmt.Sprintf("line %d may give %s another value; to change it, use file.Line or file.Replace", i+1, w.Key)
 	}
 	return lines, warning, nil

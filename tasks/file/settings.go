@@ -48,7 +48,8 @@ import (
 // their other commands. It refuses "export A=1 B=2", and "A=1 command" unless
 // Value is that same text in quotes. A line such as "[ ... ] && ..." counts as
 // a heading, so nothing below it is edited. The task warns if a later line may
-// override the setting.
+// override the setting. In any file, a line of a here-document is never removed
+// for Absent, and is only updated if no other line sets the key.
 //
 // A file in /etc/default, /etc/sysconfig or /etc/conf.d, or one that exports
 // only other keys, may not be for a shell, so only a list of variables in

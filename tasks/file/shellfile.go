@@ -76,6 +76,19 @@ func (f form) weigh(lines []string, w Setting) evidence {
 	return sure
 }
 
+// visible returns the lines in which to look for a setting. Those of here-documents
+// are text for another program, and only count for a key that nothing else sets.
+func (f form) visible(lines []string, w Setting) []string {
+	if f.shell == ruledOut || w.Section != "" {
+		return lines
+	}
+	outside := withoutDocuments(lines)
+	if !w.Absent && len(f.find(outside, w).set) == 0 && len(f.find(lines, w).set) > 0 {
+		return lines
+	}
+	return outside
+}
+
 // variableOf returns a key without its "export".
 func variableOf(key string) string {
 	export, _ := text.CutExport(key + "=")

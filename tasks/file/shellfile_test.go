@@ -57,6 +57,16 @@ func TestSettingsOnSharedLines(t *testing.T) {
 		{"/f.sh", "f() {\nset -x; A=9\n}\n", "f() {\nset -x; A=9\n}\nA=3\n", "f() {\nset -x; A=9\n}\n"},
 		{"/f", "A=1\n[ -f x ] && . x\nA=$A:y\n", "A=3\n[ -f x ] && . x\nA=$A:y\n", "[ -f x ] && . x\nA=$A:y\n"},
 
+		// Here-documents.
+		{"/f", "A=1\ncat <<E\nA=$A\nE\n", "A=3\ncat <<E\nA=$A\nE\n", "cat <<E\nA=$A\nE\n"},
+		{"/f", "cat <<-'E' >x\r\nA=3\r\n\tE\r\nA=1\r\n", "cat <<-'E' >x\r\nA=3\r\n\tE\r\nA=3\r\n", "cat <<-'E' >x\r\nA=3\r\n\tE\r\n"},
+		{"/f", "x <<E 3<<F\nE\nA=2\nF\nA=1\n", "x <<E 3<<F\nE\nA=2\nF\nA=3\n", "x <<E 3<<F\nE\nA=2\nF\n"},
+		{"/f", "cat <<E\n[s]\nE\n", "cat <<E\n[s]\nE\nA=3\n", "cat <<E\n[s]\nE\n"},
+		{"/f", "B=$(cat <<E\nA=2\nE\n)\nA=1\n", "B=$(cat <<E\nA=2\nE\n)\nA=3\n", "B=$(cat <<E\nA=2\nE\n)\n"},
+		{"/f", "cat <<E\nA=1\nE\n", "cat <<E\nA=3\nE\n", "cat <<E\nA=1\nE\n"},
+		{"/f", "x <<E\nA=1\nE\ny <<E\nA=2\nE\n", refused, "x <<E\nA=1\nE\ny <<E\nA=2\nE\n"},
+		{"/f", "A=2\nB=1<<E\nA=1\n", "A=3\nB=1<<E\n", "B=1<<E\n"},
+
 		// One value.
 		{"/f.sh", "A=\"1; B=2\"\n", "A=3\n", ""},
 		{"/f.sh", "A=(1 B=2)\n", "A=3\n", ""},
@@ -112,6 +122,13 @@ func TestSettingsThatMayBeSeveral(t *testing.T) {
 		if got, warning := settled(t, c.task, c.was); got != c.want || (warning != "") != c.warns {
 			t.Errorf("%+v: got %q, warning %q", c, got, warning)
 		}
+	}
+}
+
+func TestAbsentSettingInAHereDocumentWarns(t *testing.T) {
+	task := file.Settings{Path: "/f", Settings: []file.Setting{{Key: "A", Absent: true}}}
+	if _, warning := settled(t, task, "A=1\ncat <<E\nA=2\nE\n"); !strings.Contains(warning, "line 2 sets A in a here-document") {
+		t.Errorf("the warning is %q", warning)
 	}
 }
 

@@ -3,6 +3,8 @@ package file
 import (
 	"slices"
 	"strings"
+
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 // shellWord is a word as it is written, and its offset in the line.
@@ -126,3 +128,31 @@ func (c shellCommand) unquoted() bool {
 	}
 	return c.touches && (c.end == "&" || c.end == "|")
 }
+
+// withoutDocuments returns the lines, with ":" for those of here-documents. One
+// that never ends does not count.
+func withoutDocuments(lines []string) []string {
+	lines = slices.Clone(lines)
+	for i := range lines {
+		start := i + 1
+		for _, delimiter := range delimiters(lines[i]) {
+			length := 1 + slices.IndexFunc(lines[start:], func(line string) bool { return strings.Trim(line, "\t\r") == delimiter })
+			copy(lines[start:], slices.Repeat([]string{":"}, length))
+			start += length
+		}
+	}
+	return lines
+}
+
+// delimiters returns those of the here-documents that a line starts.
+func delimiters(line string) (all []string) {
+	if !strings.Contains(line, "<<") || strings.HasPrefix(strings.TrimSpace(line), "#") {
+		return nil
+	}
+	for _, m := range documentStart().FindAllStringSubmatch(line, -1) {
+		all = append(all, m[1])
+	}
+	return all
+}
+
+var documentStart = lazyregexp.New(`(?:^|[^<])<<-?[ \t]*["'\\]?(\w[\w.-]*)`)
