@@ -58,6 +58,10 @@ func (b *chainBuilder) replan(p *plan) (seen string, ok bool) {
 	if p.skipped && it.due(&b.markers) {
 		*p = it.planTask()
 	}
+	if it.waitsForCause() && b.markers.pending[it.marker().Name] {
+		it.precedesCause = new(false)
+		*p = it.planTask()
+	}
 	seen = b.markers.output(it)
 	if p.hasExpected() {
 		seen = p.change.Expected

@@ -86,7 +86,7 @@ func (it *item) markersToWrite() []program.Marker {
 	markers := slices.Clone(it.notify)
 	for i := range markers {
 		if o := &markers[i].Origin; o.Task == "" {
-			o.Task = it.host.handlers.hide(report.Event{Task: it.step.Title, Type: it.eventType()}.Title())
+			o.Task = it.originTitle()
 			o.Source = it.step.Caller.String()
 		}
 	}

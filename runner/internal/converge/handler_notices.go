@@ -21,7 +21,7 @@ import (
 func (it *item) trackMarkers(r report.Result) {
 	h := it.owner
 	switch m := it.marker(); {
-	case !h.hasFlow() || h.fleet.cfg.Check:
+	case !h.hasFlow() || h.fleet.cfg.Check || it.waitsForCause():
 	case m != nil && (r == report.Changed || r == report.OK):
 		h.handlers.remove(h.inventory, *m)
 		if len(h.handlers.accounts[m.File()]) == 0 {
@@ -74,7 +74,7 @@ func (d *driver) notice(m program.Marker) (n program.Notice) {
 	pending, foreseen := h.markers.pending[m.Name]
 	if !foreseen && d.store.pendingInStartAccount(m) {
 		pending = h.handlers.notified[m.File()]
-		n.Earlier = !h.handlers.notified[m.File()]
+		n.Earlier = !h.handlers.notified[m.File()] && !h.hasPostponed(m.Name)
 	}
 	// A lost worker may have removed the record before the journal had the handler's result.
 	if _, inYAML := m.Action.(program.Interpreted); inYAML && !foreseen && h.recovered() && h.handlers.notified[m.File()] {

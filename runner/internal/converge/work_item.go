@@ -42,6 +42,8 @@ type item struct {
 	resumed          bool       // it ends a rolling update that an earlier run began
 	onlyHousekeeping bool       // it ends a rolling update whose work is all housekeeping
 
+	precedesCause *bool // nil until [item.waitsForCause] has decided; [chainBuilder.replan] may revoke that
+
 	// Written by [observations]. The lookahead and the [probeIndex] only copy one, or give an empty one to
 	// an item without a probe.
 	seen   *session.Result // the last observation, valid or not; may be nil
@@ -93,6 +95,7 @@ type scope struct {
 	final      bool // its recipe is not to be undone
 	resultUsed bool // the recipe may read its result
 	dynamic    bool // it is added while hosts are at work
+	rolls      bool // it is part of a rolling update
 
 	ofFlow *program.Step // that has added it; may be nil
 }

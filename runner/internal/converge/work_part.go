@@ -26,7 +26,9 @@ type Part struct {
 // that their probes share a round trip. The work of a standby is left out of that
 // trip, because another host will probably do it.
 func (h *Host) Add(stage string, of program.Part, standby bool) *Part {
-	add := func(steps []*program.Step, lazy bool) []*item { return h.add(steps, scope{stage: stage, lazy: lazy}) }
+	add := func(steps []*program.Step, lazy bool) []*item {
+		return h.add(steps, scope{stage: stage, lazy: lazy, rolls: of.Batches != nil})
+	}
 	p := &Part{
 		Host: h, Stage: stage, steps: of,
 		before: add(of.Before, true), work: add(of.Work, standby), after: add(of.After, true),

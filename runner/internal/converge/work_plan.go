@@ -62,6 +62,10 @@ func (it *item) planTask() plan {
 func (it *item) planFrom(output string) (p plan) {
 	p.item = it
 	p.from = output
+	if it.waitsForCause() && output != program.NotPending {
+		p.change.Found = "it stays pending until after the task that has notified it"
+		return p
+	}
 	defer fault.Recover(&p.err)
 	p.change, p.err = filetree.Plan(it.task, output)
 	if p.err != nil {

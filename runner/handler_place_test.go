@@ -1,0 +1,103 @@
+package runner_test
+
+import (
+	"os"
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/playbook"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// service is a recipe on host a whose handler has two places. Its steps log themselves, and fail if their name is in broken.
+type service struct {
+	l          *lab
+	unit, conf string
+	shape      string
+}
+
+func (s service) step(name string, more sh.Script) sh.Script {
+	fails := sh.Cmd("grep", "-qsx", name, s.l.path("a", "broken"))
+	return "! " + fails + " && " + more + " && echo " + sh.Word(name) + " >>" + sh.Word(s.l.path("a", "log"))
+}
+
+func (s service) restart(h *recipes.Host) *recipes.Handler {
+	return h.Handler("restart", command.Action{Script: s.step("restart", "! "+sh.Cmd("grep", "-qs", "bad", s.l.path("a", "conf")))})
+}
+
+func (s service) install(h *recipes.Host) {
+	if s.shape == "beside YAML" {
+		playbook.Task(h, "debug: {msg: hello}")
+	}
+	h.Task(s.l.word("a", "unit", s.unit)).Notify(s.restart(h))
+}
+
+func (s service) configure(h *recipes.Host) {
+	restart := s.restart(h)
+	if s.shape == "rolling" {
+		restart.Rolling = &recipes.Rolling{
+			Name:   "web",
+			Before: []tasks.Task{command.Run{Name: "drain", Script: s.step("drain", "true")}},
+			After:  []tasks.Task{command.Run{Name: "undrain", Script: s.step("undrain", "true")}},
+		}
+	}
+	conf := h.Task(s.l.word("a", "conf", s.conf)).Notify(restart)
+	h.Task(command.Run{Name: "migrate", Script: s.step("migrate", "true")}).IfChanged(conf)
+}
+
+func (s service) build(p *recipes.Play) error {
+	hosts := p.Inventory.Hosts()
+	if s.shape == "stages" || s.shape == "rolling" {
+		p.Stage("install", hosts, asRole(s.install))
+		p.Stage("configure", hosts, asRole(s.configure))
+		return nil
+	}
+	p.Stage("all", hosts, asRole(s.install), asRole((*recipes.Host).Flush), asRole(s.configure))
+	return nil
+}
+
+func TestPendingHandlerWithSeveralPlaces(t *testing.T) {
+	t.Parallel()
+	plain := []string{"flush", "stages", "beside YAML"}
+	for name, c := range map[string]struct {
+		shapes       []string
+		broken, conf string // in the run that fails
+		unit         string // in the next
+		want         string
+	}{
+		"follows pending work":         {plain, "migrate", "good", "1", "migrate\nrestart\n"},
+		"follows a correction":         {plain, "", "bad", "1", "migrate\nrestart\n"},
+		"runs early if notified again": {plain, "migrate", "good", "2", "restart\nmigrate\n"},
+		"runs early for an early task": {plain, "restart", "good", "1", "restart\nmigrate\nrestart\n"},
+		"stays in its rolling update":  {[]string{"rolling"}, "drain", "good", "1", "drain\nrestart\nundrain\n"},
+	} {
+		for _, shape := range c.shapes {
+			for _, way := range []string{"apply", "plan"} {
+				t.Run(name+"/"+shape+"/"+way, func(t *testing.T) {
+					t.Parallel()
+					l := newLab(t, "a")
+					l.write("a", "broken", c.broken+"\n")
+					_, err := l.apply(t.Context(), runner.Options{}, service{l, "1", c.conf, shape}.build)
+					if err == nil {
+						t.Fatal("the first run has succeeded")
+					}
+					l.write("a", "broken", "")
+					l.write("a", "log", "")
+					next := recipe(service{l, c.unit, "good", shape}.build)
+					if way == "plan" {
+						err = l.applyPlan(l.planned(next), next)
+					} else {
+						_, err = l.apply(t.Context(), runner.Options{}, next)
+					}
+					if got, _ := os.ReadFile(l.path("a", "log")); err != nil || string(got) != c.want {
+						t.Errorf("the log is %q, want %q; error: %v", got, c.want, err)
+					}
+					l.expectNothingPending()
+				})
+			}
+		}
+	}
+}
