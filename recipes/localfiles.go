@@ -296,6 +296,17 @@ func (p *Play) sourceHas(pattern *regexp.Regexp) bool {
 	return false
 }
 
+var overwriting = lazyregexp.New(`os\.(Create|Remove|RemoveAll|Truncate|WriteFile)\(`)
+
+// overwrites implements [program.Outline.Overwrites].
+func (p *Play) overwrites() bool {
+	type overwritesOf sourcePackage
+	return p.sourceHas(overwriting()) && slices.ContainsFunc(p.sourceFiles(), func(file string) bool {
+		text := p.readSource(file)
+		return program.PerJob(p.Context(), overwritesOf(text.pkg), func() bool { return filetrace.Overwrites(text.files) })
+	})
+}
+
 // fileTraceOf returns the trace of a call. The branch is nil unless that is a call of After.
 func (p *Play) fileTraceOf(call program.Caller, b *branch) stepid.FileTrace {
 	return p.fileTraceWithout(nil, call, b)

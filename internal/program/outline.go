@@ -33,6 +33,8 @@ type Outline struct {
 
 	ListsFiles func() bool // reports whether the source of its steps seems to read a directory, or a file that may list others
 
+	Overwrites func() bool // reports whether a build in that source seems to remove or overwrite files
+
 	HasUserCode func() bool // reports whether it has a stage or a step from outside hrun
 	HasSource   func() bool // reports whether the source of all those was found
 
@@ -90,6 +92,7 @@ func OutlineOf(ctx context.Context) *Outline {
 			HasUserCode:      func() bool { return false },
 			HasSource:        func() bool { return false },
 			ListsFiles:       func() bool { return false },
+			Overwrites:       func() bool { return false },
 			ListsDirectories: func() bool { return false },
 			Caches:           func() []cachedfile.Cache { return nil },
 			ReadPaths:        func() []string { return nil },

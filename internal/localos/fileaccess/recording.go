@@ -32,10 +32,15 @@ const (
 )
 
 // Kind classifies the call by the functions on its stack.
-func (c Call) Kind() Kind { return kindBy(c.within) }
+func (c Call) Kind() Kind { return kindBy(c.Within) }
 
-// within reports whether its stack has one of some functions.
-func (c Call) within(functions ...string) bool {
+// Writes reports whether the call only serves to make, empty or remove a file or a directory.
+func (c Call) Writes() bool {
+	return c.Within("os.Chmod", "os.Create", "os.CreateTemp", "os.Mkdir", "os.MkdirAll", "os.Remove", "os.RemoveAll", "os.Truncate", "os.WriteFile")
+}
+
+// Within reports whether its stack has one of some functions.
+func (c Call) Within(functions ...string) bool {
 	return slices.ContainsFunc(c.Stack, func(f xtrace.StackFrame) bool { return slices.Contains(functions, f.Func) })
 }
 
@@ -117,11 +122,11 @@ func goes(e xtrace.Event, from, to xtrace.GoState) bool {
 // appendCall sets the action of a call and appends it, unless it is one that [Call] leaves out.
 func appendCall(calls []Call, c Call) []Call {
 	switch {
-	case c.within("syscall.Open", "syscall.Openat", "internal/syscall/unix.Openat"):
+	case c.Within("syscall.Open", "syscall.Openat", "internal/syscall/unix.Openat"):
 		c.Action = Opens
-	case c.within("syscall.forkExec"):
+	case c.Within("syscall.forkExec"):
 		c.Action = Starts
-	case c.within("os.ReadFile", "os.newFile", "os.(*File).Read", "os.(*File).Write", "os.(*File).Close", "os.Getwd", "crypto/internal/sysrand.Read"):
+	case c.Within("os.ReadFile", "os.newFile", "os.(*File).Read", "os.(*File).Write", "os.(*File).Close", "os.Getwd", "crypto/internal/sysrand.Read"):
 		return calls
 	}
 	return append(calls, c)

@@ -41,6 +41,10 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	c.noteForRetry()
 	c.collected.EndStage()
 	c.checkObservedCaches(cacheUsers)
+	if c.buildsOnce {
+		return false, nil
+	}
+	c.written = c.findWritten()
 	if len(c.changes) == 0 && c.late.changed == nil && !c.hasReplacedPair() {
 		c.finishOfStage()
 		calls := c.lateCalls()
@@ -62,7 +66,7 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 		return false, check.verify(ctx)
 	}
 	c.branches = slices.DeleteFunc(slices.Concat(c.branches, check.nestedBranches()), check.skips)
-	outdated, err = c.compare(ctx)
+	outdated, err = c.compare(ctx, paused)
 	if err == nil {
 		err = check.verify(ctx)
 	}
@@ -103,6 +107,7 @@ type comparison struct {
 	at       int
 	changes  []converge.LocalChange
 	branches []converge.LocalBranch
+	written  writtenFiles
 	renewed  *sideBuild    // a new build; may be nil
 	later    stepid.Values // see [difference]
 	newOnly  bool          // no step can be outdated, so no function of After needs a made-up result
@@ -124,10 +129,11 @@ type difference struct {
 	ignored stepid.Values // from new lines, which the recipe's first choice leaves out
 	own     stepid.Values // new in the very steps that have changed the control node
 	earlier bool          // anything that has run is built differently
+	renamed bool          // a stage that has run has another name, or is gone
 }
 
-// compare reports whether the stages that are left have to be replaced.
-func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
+// compare reports whether the stages that are left have to be replaced. Paused may be nil.
+func (c *comparison) compare(ctx context.Context, paused *sideBuild) (outdated bool, err error) {
 	c.newOnly = len(c.branches) == 0 && !c.hasGoSteps()
 	if c.newOnly && !inGo(c.done[c.at]) {
 		return false, nil
@@ -149,8 +155,14 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 		c.reportNewWork(d)
 		return false, nil
 	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) && c.failsOnPrecondition(ctx, paused) {
+		return false, nil
+	}
 	if err != nil {
 		return false, c.unbuildable(err)
+	}
+	if (d.earlier || d.renamed) && len(d.later) > 0 && c.onlyVaries(ctx, d) {
+		d.later = nil
 	}
 	c.renewed, c.later = d.play, d.later
 	c.uncompared = nil
@@ -405,6 +417,7 @@ func (c *comparison) difference() (d difference, err error) {
 	current.Add(c.stepsOfBranches(), c.run.started)
 	d.own = d.own.Without(c.early.withheld)
 	d.stale, d.earlier = current.Without(c.all).Without(c.early.withheld), len(ran.Without(c.all)) > 0
+	d.renamed = lacking > 0
 	all := ran.With(later)
 	// A recipe may choose its work by a local file, as in "unless the key exists, make it and hand it
 	// out". That choice stands, so only the lines that are in both builds count.

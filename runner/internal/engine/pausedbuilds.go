@@ -56,9 +56,14 @@ func (b *builder) beforeStage(s *recipes.Stage) {
 	b.restores.since = time.Now()
 	b.watchCaches(at)
 	b.watchObservedCaches()
-	if !b.pauses(b.last) {
-		return
+	if b.pauses(b.last) && !b.buildsOnce {
+		b.pauseFor(at)
 	}
+	b.stageStarted = time.Now()
+}
+
+// pauseFor starts the builds for the stage at an index, or notes why it cannot.
+func (b *builder) pauseFor(at int) {
 	if b.mayChangeFiles(b.last, at) {
 		b.advanceFollowers(at)
 	}

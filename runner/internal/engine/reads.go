@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/localos/fileaccess"
 	"github.com/hrun-dev/hrun/internal/localos/readcount"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/localuse"
@@ -91,6 +92,21 @@ func (b *builder) dependsOnReads(play *recipes.Play) bool {
 		}
 	}
 	return false
+}
+
+// recordBuild returns the system calls of a build. It reports false if the build or the trace has failed.
+func (b *builder) recordBuild() (calls []fileaccess.Call, known bool) {
+	recording := b.access.observer.Record()
+	if recording == nil {
+		return nil, false
+	}
+	var buildErr, traceErr error
+	b.guarded(func() {
+		defer func() { calls, traceErr = recording.Stop() }()
+		recording.Mark(0)
+		_, buildErr = b.plainBuild(b.facts)
+	})
+	return calls, buildErr == nil && traceErr == nil
 }
 
 func mayHideRead(s stepid.Step) bool { return s.FileUse.InSource.MayHideRead() }
