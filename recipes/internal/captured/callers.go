@@ -36,6 +36,7 @@ func (f *File) Through(fn Function, line int, running []int) Function {
 		}
 	}
 	build, run := f.usesFor(slices.Concat(b.targets, helper.targets))
+	build, run = build.seenBy(b), run.seenBy(b)
 	b.fill(given.values, helper.targets, build)
 	outer := b.function(build, run, false)
 	fn.Untouched = fn.Untouched && !build.altersAny()
@@ -180,9 +181,9 @@ func (b *body) fill(values []ast.Expr, targets []target, build uses) {
 				field = &ast.IndexExpr{X: field}
 			}
 			switch {
-			case t.holder != "" && build.reads[placeOf(field)]:
+			case t.holder != "" && build.isRead(placeOf(field)):
 				b.set(field, false)
-			case t.inside && build.reads[placeOf(element)] && b.isContainer(value):
+			case t.inside && build.isRead(placeOf(element)) && b.isContainer(value):
 				b.set(element, false)
 			}
 		}

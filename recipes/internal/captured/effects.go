@@ -86,6 +86,7 @@ func (f *File) Functions() map[int]Function {
 	}
 	found := map[int]Function{}
 	for line, b := range f.bodies() {
+		build, run := build.seenBy(b), run.seenBy(b)
 		fn, given := b.function(build, run, f.resets(b.build, build)), b.call.Args[1]
 		sets := len(b.targets)+len(b.locals) > 0 // this includes the helpers that make its tasks
 		fn.KeepsNothing = !sets && !fn.UsesUp && f.calleeOnlyAddsWork(given, b.declaration, map[*ast.BlockStmt]bool{})
@@ -129,7 +130,7 @@ func (f *File) resets(recipe ast.Node, build uses) bool {
 	return false
 }
 
-func (u uses) resets(t target) bool { return u.assigns[t.name] || u.assigns[t.holder] }
+func (u uses) resets(t target) bool { return u.isAssigned(t.name) || u.isAssigned(t.holder) }
 
 func (b *body) function(build, run uses, resets bool) Function {
 	fn := Function{Effects: b.effects(build, run), Idle: !b.usesHost, body: b, reset: resets}
@@ -305,7 +306,7 @@ func (b *body) effects(build, run uses) Effects {
 		e.OnceIn = b.recipeType
 	}
 	for _, t := range b.targets {
-		if build.reads[t.place] || harmless && build.mayRead(t.place) {
+		if build.isRead(t.place) || harmless && build.mayRead(t.place) {
 			e.Field = cmp.Or(e.Field, t.name)
 		}
 		survives := t.shared && !build.resets(t)

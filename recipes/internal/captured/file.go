@@ -17,6 +17,7 @@ type File struct {
 	bodies   func() map[int]*body // by the line of the call of After
 
 	hostFields func() map[string]bool // the names of the package's fields that point to a host
+	links      func() links
 }
 
 // sibling is another file of the package.
@@ -32,6 +33,7 @@ func Parse(source []byte, siblings func() [][]byte) *File {
 	f.syntax = f.parse(source)
 	f.bodies = sync.OnceValue(f.readBodies)
 	f.hostFields = sync.OnceValue(f.readHostFields)
+	f.links = sync.OnceValue(f.readLinks)
 	f.siblings = sync.OnceValue(func() (all []sibling) {
 		for _, source := range siblings() {
 			all = append(all, sibling{source, sync.OnceValue(func() *ast.File { return f.parse(source) })})

@@ -40,7 +40,9 @@ func (b *body) lastsThrough(helper *body, given arguments, build uses) bool {
 	return !b.isReset(build) && !slices.ContainsFunc(helper.targets, build.resets)
 }
 
-func (u uses) alters(name string) bool { return name != "" && (u.assigns[name] || u.calls[name]) }
+func (u uses) alters(name string) bool {
+	return name != "" && (u.isAssigned(name) || u.has(name, u.calls[name]))
+}
 
 func (b *body) addsUp() bool {
 	return slices.ContainsFunc(b.targets, func(t target) bool { return t.addsUp })
@@ -145,14 +147,15 @@ func initializes(e ast.Expr, around []ast.Node) bool {
 	return false
 }
 
-func (u uses) noteAssignment(p place, around []ast.Node) {
-	u.assigns[p.name] = true
+func (u uses) noteAssignment(e ast.Expr, around []ast.Node) {
+	name, user := placeOf(e).name, userOf(e, around)
+	u.assigns[name] = u.assigns[name].with(user)
 	for i, n := range around[:len(around)-1] {
 		if guard, ok := n.(*ast.IfStmt); ok && (around[i+1] == guard.Body || around[i+1] == guard.Else) {
 			return
 		}
 	}
-	u.always[p.name] = true
+	u.always[name] = u.always[name].with(user)
 }
 
 // unguarded leaves out the assignments that only the first build may make.

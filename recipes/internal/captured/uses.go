@@ -33,23 +33,39 @@ func (p place) anyHolder() place { return place{name: p.name, inside: p.inside} 
 
 // uses is what some functions do with places, including the functions that they call.
 type uses struct {
-	reads    map[place]bool  // each also without its holder
-	rendered map[string]bool // the names that a template or an encoder gets
-	assigns  map[string]bool // the names of those that may outlive the function
-	always   map[string]bool // those of assigns that no if guards
-	calls    map[string]bool // the same, for those whose methods are called without a host or the play
+	reads    map[place]users  // each also without its holder
+	rendered map[string]users // the names that a template or an encoder gets
+	assigns  map[string]users // the names of those that may outlive the function
+	always   map[string]users // those of assigns that no if guards
+	calls    map[string]users // the same, for those whose methods are called without a host or the play
+
+	viewer *body // whose names are looked up
 }
+
+func (u uses) seenBy(b *body) uses {
+	u.viewer = b
+	return u
+}
+
+// has reports whether one of the users of a name may mean the same by it as the viewer.
+func (u uses) has(name string, all users) bool {
+	return slices.ContainsFunc(all, func(user ast.Node) bool { return u.viewer.file.mayShare(name, user, u.viewer.declaration) })
+}
+
+func (u uses) isRead(p place) bool { return u.has(p.name, u.reads[p]) }
+
+func (u uses) isAssigned(name string) bool { return u.has(name, u.assigns[name]) }
 
 // altersAny reports whether another build may change something that the program keeps.
 func (u uses) altersAny() bool { return len(u.assigns)+len(u.calls) > 0 }
 
 func (u uses) mayRead(p place) bool {
-	return u.reads[p.anyHolder()] || p.holder != "" && u.rendered[p.holder] && token.IsExported(p.name)
+	return u.isRead(p.anyHolder()) || p.holder != "" && token.IsExported(p.name) && u.has(p.holder, u.rendered[p.holder])
 }
 
 // usesOf returns the uses by the functions that are selected. The argument is nil for a literal in a call of After.
 func usesOf(files []*ast.File, selected func(*ast.FuncType) bool) uses {
-	u := uses{map[place]bool{}, map[string]bool{}, map[string]bool{}, map[string]bool{}, map[string]bool{}}
+	u := uses{reads: map[place]users{}, rendered: map[string]users{}, assigns: map[string]users{}, always: map[string]users{}, calls: map[string]users{}}
 	called := map[string]bool{}
 	var pending []declaration // that count once they are called
 	for _, file := range files {
@@ -110,7 +126,7 @@ func (u uses) note(n ast.Node, around []ast.Node) bool {
 	case *ast.CallExpr:
 		name := nameOf(n.Fun)
 		if len(n.Args) > 0 && (name == "clear" || name == "delete") {
-			u.noteAssignment(placeOf(n.Args[0]), around)
+			u.noteAssignment(n.Args[0], around)
 			return false
 		}
 		u.noteMethod(n, around)
@@ -134,7 +150,8 @@ func (u uses) noteMethod(call *ast.CallExpr, around []ast.Node) {
 		e = withoutAddress(e)
 		isConstant := slices.Contains([]string{"nil", "true", "false"}, rootOf(e)) || imports(around[0], rootOf(e))
 		if !isConstant && outlives(e, around) && !usesAny(call, buildersIn(around[1])) {
-			u.calls[placeOf(e).name] = true
+			name := placeOf(e).name
+			u.calls[name] = u.calls[name].with(userOf(e, around))
 		}
 	}
 }
@@ -147,7 +164,7 @@ func imports(file ast.Node, name string) bool {
 }
 
 func (u uses) notePlace(e ast.Expr, around []ast.Node) {
-	p, reads := placeOf(e), true
+	p, user, reads := placeOf(e), userOf(e, around), true
 	switch parent := around[len(around)-1].(type) {
 	case *ast.SelectorExpr:
 		reads = parent.Sel != e
@@ -168,7 +185,9 @@ func (u uses) notePlace(e ast.Expr, around []ast.Node) {
 	case *ast.CallExpr:
 		// Any other function may get a map in order to fill it.
 		p.inside = p.inside || slices.Contains([]string{"len", "maps", "slices", "strings", "fmt", "json"}, rootOf(parent.Fun)) || renders(parent)
-		u.rendered[p.name] = u.rendered[p.name] || renders(parent)
+		if renders(parent) {
+			u.rendered[p.name] = u.rendered[p.name].with(user)
+		}
 	}
 	for _, n := range slices.Backward(around) {
 		if _, ok := n.(*ast.BlockStmt); ok {
@@ -176,7 +195,7 @@ func (u uses) notePlace(e ast.Expr, around []ast.Node) {
 		}
 		if s, ok := n.(*ast.AssignStmt); ok {
 			if slices.Contains(s.Lhs, e) && s.Tok != token.DEFINE && !isLocal(e, around) && !initializes(e, around) {
-				u.noteAssignment(p, around)
+				u.noteAssignment(e, around)
 			}
 			same := func(target ast.Expr) bool { return placeOf(target) == placeOf(e) } // as in list = list[:0]
 			reads = reads && e.Pos() > s.TokPos && !slices.ContainsFunc(s.Lhs, same)
@@ -184,8 +203,8 @@ func (u uses) notePlace(e ast.Expr, around []ast.Node) {
 	}
 	if reads {
 		for _, read := range []place{p, {holder: p.holder, name: p.name}} {
-			u.reads[read] = true
-			u.reads[read.anyHolder()] = true
+			u.reads[read] = u.reads[read].with(user)
+			u.reads[read.anyHolder()] = u.reads[read.anyHolder()].with(user)
 		}
 	}
 }
