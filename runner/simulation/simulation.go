@@ -110,6 +110,7 @@ func run(ctx context.Context, play *recipes.Play, hosts Hosts, cfg converge.Conf
 	fleet := converge.NewFleet(cfg)
 	scheduler := &schedule.Scheduler{Fleet: fleet}
 	if rebuild := program.RebuildOf[*recipes.Play](program.BuildOf(ctx)); rebuild == nil {
+		fleet.NoteOrigins(play.Stages)
 		scheduler.Run(ctx, play.Stages, nil)
 	} else if err := engine.RunOn(ctx, scheduler, events, func(results recipes.Facts) (*recipes.Play, error) { return rebuild(results) }); err != nil {
 		return err
