@@ -5,10 +5,13 @@ import (
 	"errors"
 	"os"
 	"strconv"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -120,4 +123,37 @@ func TestTestAfterAStageIsNoPrecondition(t *testing.T) {
 		return a.copyPacked(p, "app")
 	})
 	_ = a.expectError("the build is broken")
+}
+
+func TestTokenThatIsDrawnOnceAndSaved(t *testing.T) {
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		token := rand.Text()
+		if !a.lacks("token") {
+			token = a.read("token")
+		}
+		a.locally(p, "save", file.Content{Path: a.dir + "/token", Body: token, Mode: 0o600})
+		return a.onWeb(p, func(h *recipes.Host) { h.Do(file.Content{Path: a.dir + "/out/token", Body: token}) })
+	})
+	a.expectNoWarning()
+	a.expectFile("out/token", a.read("token"))
+}
+
+// It must not run in parallel, since the reads of other tests would count.
+func TestChoiceThatNoFileExplainsGetsNoWarning(t *testing.T) {
+	var hasRun atomic.Bool // stands for a random choice that differs in the next build
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		a.locally(p, "build", a.compile(""))
+		return a.onWeb(p, func(h *recipes.Host) {
+			if hasRun.Load() {
+				h.Do(a.run("echo second >out/app"))
+			} else {
+				h.Do(a.run("echo first >out/app"))
+			}
+		})
+	})
+	a.client = runner.New(clientHosts(t, "control", "web"), runner.Options{Reporter: report.Func(func(e report.Event) {
+		hasRun.CompareAndSwap(false, e.Result == report.Changed)
+	})})
+	a.expectNoWarning()
+	a.expectFile("out/app", "first\n")
 }

@@ -95,7 +95,22 @@ func (c *comparison) checkBothReads(ctx context.Context, paused *sideBuild) {
 	}
 	inOrder, now := c.listOf(paused), c.listOf(c.renewed)
 	early := c.changedValues(ctx, inOrder, now, nil)
+	if len(early) > 0 {
+		early = early.OutsideLinesOf(c.savedDraws(now))
+	}
 	c.early.replaceEarly(c.done[c.at].Name, early, inOrder, now)
+}
+
+// savedDraws returns the values that were random before the stage, and that a new build has just as the running one.
+// The stage has saved them then, as in "read the token, or draw one".
+func (c *comparison) savedDraws(now stepList) stepid.Values {
+	values := stepid.Values{}
+	if c.paused.sample == nil {
+		return values
+	}
+	running := c.runningList()
+	values.Add(stepid.Except(stepid.Common(running.later, now.all), c.listOf(c.paused.sample).all), c.run.started)
+	return values
 }
 
 // refusesOldContent reports whether a step is an upload that would fail.

@@ -161,6 +161,9 @@ func (c *comparison) compare(ctx context.Context, paused *sideBuild) (outdated b
 	if err != nil {
 		return false, c.unbuildable(err)
 	}
+	if d.play != nil && d.play.chose && c.choosesByChance() {
+		return false, nil
+	}
 	if (d.earlier || d.renamed) && len(d.later) > 0 && c.onlyVaries(ctx, d) {
 		d.later = nil
 	}

@@ -29,6 +29,15 @@ func (c *comparison) onlyVaries(ctx context.Context, d difference) bool {
 	return len(c.changedValues(ctx, running, now, nil)) == 0
 }
 
+// choosesByChance follows a new build that has chosen other steps. It reports whether no file can be the reason.
+func (c *comparison) choosesByChance() bool {
+	if program.OutlineOf(c.last.Context()).Hides() || c.probeForReads() {
+		return false
+	}
+	calls, known := c.recordBuild()
+	return known && len(calls) == 0
+}
+
 // uploadsOf returns the digests of their sources.
 func uploadsOf(steps []stepid.Step) map[string]bool {
 	sums := map[string]bool{}
