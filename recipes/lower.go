@@ -215,9 +215,13 @@ func (l *lowering) branch(s *program.Step, b *branch) *program.Branch {
 	if l.host.play != nil {
 		fn = l.host.play.sourceOf(b)
 	}
+	conditions := ""
+	if !fn.Plain && !source.Idle {
+		conditions = program.ConditionMarker(b.inside()).Name
+	}
 	return &program.Branch{
 		Of: b.of.options.name, OfTitle: b.of.title, Once: b.effects.Once, Source: source, KeepsNothing: b.keepsNothing,
-		Code: cmp.Or(fn.Digest, b.caller.Function()), MayConceal: fn.Conceals, Expand: expand,
+		Code: cmp.Or(fn.Digest, b.caller.Function()), MayConceal: fn.Conceals, Conditions: conditions, Expand: expand,
 	}
 }
 

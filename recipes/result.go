@@ -85,6 +85,9 @@ func (h *Host) After(s Step, then func(h *Host, r Result) error) {
 	}
 }
 
+// inside starts the names of the conditions that the branch adds.
+func (b *branch) inside() string { return b.within + "after " + b.of.title + ": " }
+
 // withSharedResult returns a function for [Host.After] that gives then the result of the host
 // that has run a step of a once-only stage.
 func (p *Play) withSharedResult(s Step, then func(*Host, Result) error) func(*Host, Result) error {
@@ -218,7 +221,7 @@ func (h *Host) expand(b *branch, r Result, stageTags []string) (work []Work, e p
 		h.draft, h.Work, h.Handlers, h.Rolling, h.frame = state, outer, handlers, rolling, frame
 		p.faults, p.asked.needs, p.Warnings = faults, needs, warnings
 	}()
-	h.draft = draft{expanding: true, outerFrame: frame, fields: reuse.Tracker{}, tags: b.tags, place: b.place, within: b.within + "after " + b.of.title + ": "}
+	h.draft = draft{expanding: true, outerFrame: frame, fields: reuse.Tracker{}, tags: b.tags, place: b.place, within: b.inside()}
 	h.Work, h.Handlers = nil, slices.Clone(handlers)
 	p.faults, p.asked.needs, p.Warnings = nil, nil, nil
 

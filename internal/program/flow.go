@@ -44,6 +44,14 @@ type Flow struct {
 	Sharing Sharing // nil if its hosts share nothing
 
 	Source func() string // returns [Verdict.Source]; may be nil
+
+	RoleMarkers func() RoleMarkers `definition:"-" digest:"-"` // may be nil
+}
+
+// RoleMarkers is what is known before the run about the markers that the roles of a flow may write.
+type RoleMarkers struct {
+	Has        func(name string) bool // nil if none is known
+	Incomplete bool                   // only the run can tell all of its roles
 }
 
 // Listed is a task that a flow is known to have.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/script/errexit"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -68,6 +69,16 @@ type Claimant struct {
 
 // InstanceMark precedes the part of a record's name that tells apart the uses of one handler.
 const InstanceMark = " #"
+
+// IsRecordOf reports whether a record has the name of a handler's marker, or that of one of its uses.
+func IsRecordOf(marker, record string) bool {
+	return record == marker || strings.HasPrefix(record, marker+InstanceMark)
+}
+
+var shortenedName = lazyregexp.New(`^.{16} [0-9a-f]{16}( |$)`)
+
+// IsShortened reports whether a flow has replaced the end of a record's name with a digest.
+func IsShortened(record string) bool { return shortenedName().MatchString(record) }
 
 // Marker returns the marker that writes the record.
 func (r Record) Marker() Marker {

@@ -201,6 +201,10 @@ type Branch struct {
 
 	MayConceal bool // the function may make a secret of the step's output
 
+	// Conditions starts the names of the markers of its tasks with IfChanged, at any depth. It is empty if the
+	// function's source shows that it adds neither those nor a role.
+	Conditions string `definition:"-" digest:"-"`
+
 	Expand func(Result) (Expansion, error)
 }
 

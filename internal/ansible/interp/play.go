@@ -214,6 +214,7 @@ func (p *Play) Role(params value.Node) program.Flow {
 	f := p.Flow()
 	f.Name = "role " + p.Name
 	f.Roster = nil
+	f.RoleMarkers = sync.OnceValue(func() program.RoleMarkers { return p.roleMarkers(p.handlerInputs().tasks) })
 	return f
 }
 

@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/hrun-dev/hrun/internal/ansible/inputs"
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -27,6 +29,8 @@ type Written struct {
 	stopsOthers bool  // it may have any_errors_fatal
 	once        error // says where it has run_once; may be nil
 	refusal     error // see [recipePosition.refusal]
+
+	roleMarkers func() program.RoleMarkers
 }
 
 // recipe is the play of all the tasks in YAML that a Go recipe has.
@@ -127,6 +131,15 @@ func (p *Play) inspect(w *Written) {
 		if !slices.ContainsFunc(w.tags, func(other []string) bool { return slices.Equal(other, tags) }) {
 			w.tags = append(w.tags, tags)
 		}
+	})
+	w.roleMarkers = sync.OnceValue(func() program.RoleMarkers {
+		var all []foundTask
+		collect := func(found foundTask) { all = append(all, found) }
+		p.forEachWithin(w.Task, sc, collect)
+		for _, t := range w.handlers {
+			p.forEachWithin(t, sc.forHandler(), collect)
+		}
+		return p.roleMarkers(all)
 	})
 	if templated {
 		w.tags = nil

@@ -105,6 +105,31 @@ func restore(h *Host) error { h.Do(task) }`
 	}
 }
 
+func TestPlain(t *testing.T) {
+	const helpers = `
+func (s *S) On(h *Host) error { h.Do(task) }
+func install(h *Host) { h.Do(task) }
+func migrate(target *Host) error { target.Task(task).IfChanged(target.Task(other)) }`
+	for body, want := range map[string]bool{
+		`if r.Changed { h.Task(task).Notify(reload) }`: true,
+		`install(h)`: true,
+		`h.After(h.Task(task), func(h *Host, r Result) error { install(h) })`: true,
+		`s := h.Task(task); h.Task(other).IfChanged(s)`:                       false,
+		`return migrate(h)`: false,
+		`h.Try(func(h *Host) error { h.Do(task) }).Rescue(migrate)`: false,
+		`h.After(next, s.then)`:                      false,
+		`return role.On(h)`:                          false,
+		`playbook.Task(h, text)`:                     false,
+		`library.Chain(h.Task(task), h.Task(other))`: false,
+	} {
+		source := "package p; func (s *S) Build(p *Play) {\nh.After(step, func(h *Host, r Result) error {\n" + body + "}) }" + helpers
+		got := captured.Parse([]byte(source), func() [][]byte { return nil }).Functions()[2]
+		if got.Plain != want {
+			t.Errorf("%s: got %t", body, got.Plain)
+		}
+	}
+}
+
 func TestHostMayBeKept(t *testing.T) {
 	const helpers = `
 type S struct{ host *recipes.Host; target inventory.Host }

@@ -57,6 +57,29 @@ func (f *File) calleeOnlyAddsWork(e ast.Expr, declaration ast.Node, seen map[*as
 	return f.onlyAddsWork(callee, declaration, seen)
 }
 
+// arePlain reports whether some functions have no IfChanged, and give their host to no code that may have one.
+func arePlain(bodies map[*ast.BlockStmt]bool, hosts []string) bool {
+	isHost := func(e ast.Expr) bool {
+		id, ok := e.(*ast.Ident)
+		return ok && slices.Contains(hosts, id.Name)
+	}
+	for body := range bodies {
+		for n := range ast.Preorder(body) {
+			call, isCall := n.(*ast.CallExpr)
+			if !isCall || len(call.Args) == 0 {
+				continue
+			}
+			_, isMethod := call.Fun.(*ast.SelectorExpr) // the package may only have a namesake of that
+			_, getsLiteral := call.Args[len(call.Args)-1].(*ast.FuncLit)
+			getsHost := slices.Contains([]string{"After", "Try", "Rescue", "Rollback", "Always"}, nameOf(call.Fun))
+			if nameOf(call.Fun) == "IfChanged" || getsHost && !getsLiteral || isMethod && slices.ContainsFunc(call.Args, isHost) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
 func addsTasks(call *ast.CallExpr, hosts []string) bool {
 	return slices.Contains(hosts, rootOf(call.Fun)) && slices.Contains([]string{"Do", "DoThen", "Task", "Debug"}, nameOf(call.Fun))
 }

@@ -2,11 +2,14 @@ package converge
 
 import (
 	"context"
+	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/handlerid"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -20,12 +23,44 @@ import (
 // standbyPatience is how long the run waits for a host that it might not otherwise connect to.
 const standbyPatience = 10 * time.Second
 
-// markerItems returns the handlers and conditions of the parts.
+// markerItems returns the handlers and conditions of the parts, and the branches and flows that may add more.
 func markerItems(parts []*Part) (all []*item) {
 	for _, p := range parts {
 		all = append(all, descendants(slices.Concat(p.work, p.marker))...)
 	}
-	return slices.DeleteFunc(all, func(it *item) bool { return it.marker() == nil })
+	return slices.DeleteFunc(all, func(it *item) bool {
+		_, isDeclared := handlerOf(it.step)
+		return !isDeclared && it.roleMarkers().Has == nil && !it.mayAddRole()
+	})
+}
+
+func (it *item) roleMarkers() program.RoleMarkers {
+	if f := it.step.Flow; f != nil && f.RoleMarkers != nil {
+		return f.RoleMarkers()
+	}
+	return program.RoleMarkers{}
+}
+
+// mayAddRole reports whether only the run can tell which roles the item has.
+func (it *item) mayAddRole() bool { return it.addedConditions() != "" || it.roleMarkers().Incomplete }
+
+// addedConditions returns [program.Branch.Conditions], or "" for any other item.
+func (it *item) addedConditions() string {
+	if it.step.Branch == nil {
+		return ""
+	}
+	return it.step.Branch.Conditions
+}
+
+// completes reports whether the item does the work of a record, under its name or one that it inherits.
+func (it *item) completes(r program.Record) bool {
+	m, isDeclared := handlerOf(it.step)
+	if !isDeclared {
+		has := it.roleMarkers().Has
+		return has != nil && has(r.Name)
+	}
+	_, inherits := program.Inherit(m, r)
+	return inherits || r.Name == m.Name || it.marker() == nil && program.IsRecordOf(m.Name, r.Name)
 }
 
 // CanBeUnfinished reports whether the parts have any work that may be pending.
@@ -38,14 +73,59 @@ func (h *Host) IsUnfinished(ctx context.Context, parts []*Part) bool {
 	if len(own) == 0 || h.Failed() || h.Outcome.Absent() || h.conn.failedEarly() {
 		return false
 	}
-	listed := h.earlierMarkers(ctx)
 	others := markerItems(slices.DeleteFunc(slices.Clone(h.parts), func(p *Part) bool { return slices.Contains(parts, p) }))
-	return slices.ContainsFunc(own, func(it *item) bool {
-		doesIt := func(other *item) bool {
-			return other.marker().Name == it.marker().Name && (!other.lazy || other.reported)
+	var unclear []program.Record
+	for _, stored := range h.earlierMarkers(ctx).records() {
+		r, mayBeForeign := h.originalOf(stored, parts)
+		isOwn := func(it *item) bool {
+			prefix := it.addedConditions()
+			return it.completes(r) || prefix != "" && strings.HasPrefix(r.Name, prefix)
 		}
-		return listed.has(*it.marker()) && !slices.ContainsFunc(others, doesIt)
-	})
+		switch {
+		case slices.ContainsFunc(others, func(it *item) bool { return it.completes(r) && (!it.lazy || it.reported) }):
+		case slices.ContainsFunc(own, isOwn) && !mayBeForeign:
+			return true
+		case isOfRole(r) && (slices.ContainsFunc(own, isOwn) || slices.ContainsFunc(own, (*item).mayAddRole)):
+			unclear = append(unclear, stored)
+		}
+	}
+	h.warnOfUnclear(parts[0].Stage, unclear)
+	return false
+}
+
+// originalOf gives a copy the name of its marker, and reports whether the parts are not known to take it back.
+func (h *Host) originalOf(r program.Record, parts []*Part) (_ program.Record, mayBeForeign bool) {
+	name, isCopy := handlerid.Original(r)
+	if !isCopy {
+		return r, false
+	}
+	all := declarations{}
+	maps.Copy(all, h.handlers.declared)
+	for _, p := range parts {
+		all.addPart(&p.steps, parts[0].andLater())
+	}
+	r.Name = name
+	id, isDeclared := ofRecord(all, name)
+	return r, !isDeclared || !slices.ContainsFunc(r.Notes, id().Owns)
+}
+
+func isOfRole(r program.Record) bool {
+	return strings.Contains(r.Name, " : ") || program.IsShortened(r.Name)
+}
+
+// warnOfUnclear names the records that the stage may have left. They do not move it, since they may as well be those of
+// any playbook. A host that has other work is left to [Fleet.WarnOfLeftovers].
+func (h *Host) warnOfUnclear(stage string, records []program.Record) {
+	if h.seen.primed {
+		return
+	}
+	for _, r := range records {
+		h.events.WarnOf(h.Name, warning.LeftoverHandler.Labelf("%s: %s is pending from an earlier run, and may belong to stage %s, which runs once; "+
+			"if so, apply again with only this host", h.Name, r.Marker(), stage))
+		if h.fleet.cfg.Check {
+			reportLeftover(h, r.Marker())
+		}
+	}
 }
 
 // earlierMarkers asks the host at most once in a run.
@@ -90,13 +170,13 @@ func (h *Host) listWithoutLock(ctx context.Context) (output string, err error) {
 	return results[0].Stdout, results[0].Err
 }
 
-// has reports whether a marker is listed, under its name or one that it inherits.
-func (l leftover) has(m program.Marker) bool {
-	return slices.ContainsFunc(l.files, func(file string) bool {
-		listed, _ := program.MarkerOf(file)
-		_, inherits := program.Inherit(m, program.Record{Name: listed.Name, Notes: l.notes[file], Origin: l.origins[file]})
-		return file == m.File() || inherits
-	})
+func (l leftover) records() (all []program.Record) {
+	for _, file := range l.files {
+		if m, valid := program.MarkerOf(file); valid {
+			all = append(all, program.Record{Name: m.Name, Notes: l.notes[file], Origin: l.origins[file]})
+		}
+	}
+	return all
 }
 
 // TakeOver says that a standby will do its stage, so it is to be locked like any host with work.
