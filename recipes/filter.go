@@ -97,6 +97,7 @@ func (f Filter) trim(p *Play) {
 	incomplete, kept := map[string]bool{}, map[string]bool{}
 	builds := f.untaggedBuilds(p)
 	branches := p.branches()
+	p.keepUnfiltered()
 	for _, n := range p.Needs() {
 		incomplete[n.Host.Name] = true
 	}
@@ -121,6 +122,42 @@ func (f Filter) trim(p *Play) {
 	p.warnOfSkippedBuilds(builds)
 	p.warnOfSplitBranches(branches)
 	p.applyLeftOutRules()
+}
+
+// keepUnfiltered precedes a filter. It keeps each host's work for [program.Part.Unfiltered], which few runs call.
+func (p *Play) keepUnfiltered() {
+	copies := map[string][]*Stage{}
+	for _, s := range p.Stages {
+		for _, h := range s.Hosts {
+			whole := &Host{
+				Host: h.Host, Work: slices.Clone(h.Work), Handlers: slices.Clone(h.Handlers), Rolling: h.Rolling,
+				declared: h.declared, frame: h.frame, rollingAt: h.rollingAt,
+			}
+			stage := &Stage{Name: s.Name, Hosts: []*Host{whole}}
+			stage.SetReadOnly(s.ReadOnly())
+			copies[h.Name] = append(copies[h.Name], stage)
+		}
+	}
+	lowered := map[string]func() []program.HostStage{}
+	for host, stages := range copies {
+		lowered[host] = sync.OnceValue(func() []program.HostStage { return lowerFor(host, stages) })
+	}
+	for _, s := range p.Stages {
+		for _, h := range s.Hosts {
+			h.allStages = lowered[h.Name]
+		}
+	}
+}
+
+func lowerFor(host string, stages []*Stage) (all []program.HostStage) {
+	for _, s := range stages {
+		own := program.HostStage{Name: s.Name, ReadOnly: s.ReadOnly()}
+		for _, seg := range s.lower() {
+			own.Parts = append(own.Parts, seg.Parts[host])
+		}
+		all = append(all, own)
+	}
+	return all
 }
 
 // trimStage removes what is not selected, and the hosts that have nothing left. A rolling

@@ -20,9 +20,10 @@ type Host struct {
 	play       *Play           // nil if the host is not part of a play
 	reported   map[string]bool // the errors that the play has, by text
 	declared   []declaration
-	frame      program.Frame  // nil unless it has tasks or handlers in YAML
-	rollingAt  program.Caller // of [Host.RollingUpdate]
-	unfiltered []Work         // nil unless a [Filter] has seen the work
+	frame      program.Frame              // nil unless it has tasks or handlers in YAML
+	rollingAt  program.Caller             // of [Host.RollingUpdate]
+	unfiltered []Work                     // nil unless a [Filter] has seen the work
+	allStages  func() []program.HostStage // see [program.Part.Unfiltered]
 	inPlay
 	draft
 }

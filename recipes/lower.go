@@ -73,7 +73,7 @@ func (l lowering) below(s *program.Step) *lowering {
 }
 
 func (l *lowering) part(of *part) *program.Part {
-	p := &program.Part{Work: l.steps(of.Work), End: l.steps(of.Passed), Titles: l.host.titles}
+	p := &program.Part{Work: l.steps(of.Work), End: l.steps(of.Passed), Titles: l.host.titles, Unfiltered: l.host.allStages}
 	if r := of.Rolling; r != nil {
 		p.Rank, p.Batches, p.MaxFail = r.Rank, r.batches(), r.MaxFail
 		p.Caller = l.host.rollingAt

@@ -45,6 +45,16 @@ type Part struct {
 
 	// Titles returns those of the host's tasks in the whole stage, even if a filter has left them out. It may be nil.
 	Titles func() []string
+
+	// Unfiltered returns the host's stages as a run without a filter has them. It is nil in such a run.
+	Unfiltered func() []HostStage
+}
+
+// HostStage is one host's work in a stage.
+type HostStage struct {
+	Name     string
+	ReadOnly bool
+	Parts    []*Part
 }
 
 // Batches says how many of all hosts a batch holds. Batches are counted from 0.

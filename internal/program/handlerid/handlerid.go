@@ -36,12 +36,22 @@ type Work struct {
 	Setting Setting         // of an action in Go
 	Titles  func() []string // see [program.Part.Titles]; may be nil
 
+	Unfiltered func() []program.HostStage // see [program.Part.Unfiltered]; may be nil
+
 	Stage []*program.Step // of the stage that first declares it
 	Later []*program.Step
 }
 
 // OfHandler returns the digests of a handler's action, and of its recipe and causes.
 func OfHandler(m program.Marker, work Work, hide Hide) ID {
+	id := ofHandler(m, work, hide)
+	if whole, part := work.withoutFilter(m.Name); part != nil {
+		id = id.With(ofHandler(m, whole, hide))
+	}
+	return id
+}
+
+func ofHandler(m program.Marker, work Work, hide Hide) ID {
 	action := stepid.Of(fmt.Sprintf("%T", m.Action), m.Action)
 	if action.Partial {
 		action.Texts = append(action.Texts, string(m.Action.Do()))
@@ -69,6 +79,16 @@ func OfHandler(m program.Marker, work Work, hide Hide) ID {
 // OfUpdate is like [OfHandler] for a rolling update. Both its work and its gate may name a release, so an
 // update from the same stage and function is also the same if it has the same tasks in After.
 func OfUpdate(update program.Part, work Work, hide Hide) ID {
+	id := ofUpdate(update, work, hide)
+	for _, end := range update.End {
+		if whole, part := work.withoutFilter(end.Marker.Name); part != nil {
+			id = id.With(ofUpdate(*part, whole, hide))
+		}
+	}
+	return id
+}
+
+func ofUpdate(update program.Part, work Work, hide Hide) ID {
 	var causes []*program.Step
 	for s := range program.Walk(update.Work...) {
 		causes = append(causes, s)

@@ -120,7 +120,7 @@ func handlerOf(s *program.Step) (program.Marker, bool) {
 }
 
 func workOf(caller program.Caller, parts []*Part) handlerid.Work {
-	work := handlerid.Work{Home: parts[0].Stage, Caller: caller, Titles: parts[0].steps.Titles}
+	work := handlerid.Work{Home: parts[0].Stage, Caller: caller, Titles: parts[0].steps.Titles, Unfiltered: parts[0].steps.Unfiltered}
 	h := parts[0].Host
 	work.Setting.Logins = append(work.Setting.Logins, cmp.Or(h.recipeAccount, &h.inventory).Connection)
 	to := &work.Stage
