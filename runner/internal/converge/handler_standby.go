@@ -81,8 +81,12 @@ func (h *Host) IsUnfinished(ctx context.Context, parts []*Part) bool {
 			prefix := it.addedConditions()
 			return it.completes(r) || prefix != "" && strings.HasPrefix(r.Name, prefix)
 		}
+		takesIt := func(it *item) bool {
+			leavesIt := it.reported && it.waitsForCause()
+			return it.completes(r) && (!it.lazy || it.reported) && !leavesIt
+		}
 		switch {
-		case slices.ContainsFunc(others, func(it *item) bool { return it.completes(r) && (!it.lazy || it.reported) }):
+		case slices.ContainsFunc(others, takesIt):
 		case slices.ContainsFunc(own, isOwn) && !mayBeForeign:
 			return true
 		case isOfRole(r) && (slices.ContainsFunc(own, isOwn) || slices.ContainsFunc(own, (*item).mayAddRole)):
