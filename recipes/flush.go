@@ -25,7 +25,7 @@ func (w Work) endsFlush() bool {
 // except those in a rolling update. A handler that is notified again runs
 // again, at the next flush or at the end of the stage. An early run is reported
 // separately, as "handler NAME (flushed early)". If an earlier run has left a handler
-// pending for a task after the flush, and work before the next one is still to do, it waits for that.
+// pending for a task after the flush, it may wait for that task; see docs/operate/handlers.md.
 //
 // If a handler fails, the remaining tasks are skipped, as after any failed
 // task.

@@ -1,7 +1,9 @@
 package runner_test
 
 import (
+	"fmt"
 	"os"
+	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/recipes"
@@ -9,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -99,5 +102,80 @@ func TestPendingHandlerWithSeveralPlaces(t *testing.T) {
 				})
 			}
 		}
+	}
+}
+
+// The restart fails for a passing reason, and leaves the service down.
+func TestPendingHandlerRunsEarlyForATaskThatMayNeedIt(t *testing.T) {
+	t.Parallel()
+	for _, shape := range []string{"stages", "rolling"} {
+		t.Run(shape, func(t *testing.T) {
+			t.Parallel()
+			l := newLab(t, "a")
+			l.write("a", "unit", "1\n")
+			site := func(conf string) recipe {
+				s := service{l, "1", conf, shape}
+				return func(p *recipes.Play) error {
+					use := asRole(func(h *recipes.Host) { h.Do(command.Run{Name: "use", Script: s.step("use", "true")}) })
+					p.Stage("install", p.Inventory.Hosts(), asRole(s.install), asRole((*recipes.Host).Flush), use)
+					p.Stage("configure", p.Inventory.Hosts(), asRole(s.configure))
+					return nil
+				}
+			}
+			l.write("a", "broken", "restart\n")
+			_, err := l.apply(t.Context(), runner.Options{}, site("1"))
+			if err == nil {
+				t.Fatal("the first run has succeeded")
+			}
+			l.write("a", "broken", "")
+			l.write("a", "log", "")
+			_, err = l.apply(t.Context(), runner.Options{}, site("2"))
+			if got := l.read("a", "log"); err != nil || !strings.HasPrefix(got, "restart\nuse\n") {
+				t.Errorf("the log is %q; error: %v", got, err)
+			}
+		})
+	}
+}
+
+func TestFailureNamesTheHandlerThatWaits(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a")
+	l.write("a", "broken", "migrate\n")
+	for _, warns := range []bool{false, true} {
+		result, err := l.client(runner.Options{}).Apply(t.Context(), recipe(service{l, "1", "good", "flush"}.build))
+		if err == nil || strings.Contains(fmt.Sprint(result.Warnings), "handler restart is pending from an earlier run, and waits") != warns {
+			t.Errorf("warnings: %q; error: %v", result.Warnings, err)
+		}
+	}
+}
+
+// The hosts that an update has not reached still serve, so no task needs their restart.
+func TestPendingHandlerStaysInItsRollingUpdateAfterANewBuild(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a")
+	l.write("a", "unit", "1\n")
+	l.write("a", "version", "")
+	site := func(version string) recipe {
+		s := service{l, "1", "good", "rolling"}
+		return func(p *recipes.Play) error {
+			hosts := p.Inventory.Hosts()
+			p.Stage("build", hosts, asRole(func(h *recipes.Host) { h.Do(file.Content{Path: l.path("a", "version"), Body: version}) }))
+			built := string(recipes.Must(os.ReadFile(l.path("a", "version"))))
+			p.Stage("install", hosts, asRole(s.install), asRole(func(h *recipes.Host) {
+				h.Do(file.Content{Path: l.path("a", "app"), Body: built})
+			}))
+			p.Stage("configure", hosts, asRole(s.configure))
+			return nil
+		}
+	}
+	l.write("a", "broken", "migrate\n")
+	_, err := l.apply(t.Context(), runner.Options{}, site("1"))
+	if err == nil {
+		t.Fatal("the first run has succeeded")
+	}
+	l.write("a", "broken", "")
+	_, err = l.apply(t.Context(), runner.Options{}, site("2"))
+	if got := l.read("a", "log"); err != nil || got != "migrate\ndrain\nrestart\nundrain\n" {
+		t.Errorf("the log is %q; error: %v", got, err)
 	}
 }

@@ -3,15 +3,16 @@ package converge
 import (
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
 // A handler may have several places, at flushes and in stages, but only one marker. If an earlier run has left that
-// pending, the first place completes it, since the tasks that follow may need the service.
+// pending, the first place completes it, since the service may be down and the tasks that follow may need it.
 //
 // Invariant: a place before the marker's cause leaves it pending if the handler would otherwise skip its rolling
-// update, or come before work that is still to do. That work may be what the handler needs in order to succeed.
+// update, or come before a correction or a pending task. It only does so if no work before the cause can suffer.
 
 // waitsForCause reports whether the item is such a place.
 func (it *item) waitsForCause() bool {
@@ -31,19 +32,63 @@ func (it *item) waitsForCause() bool {
 
 // hasBetterPlace goes by the last observations, so a check and an apply agree only if it is called once.
 func (it *item) hasBetterPlace(origin program.Origin) bool {
-	all, name := it.host.items, it.marker().Name
+	all, name := it.host.workInOrder(), it.marker().Name
+	own := slices.Index(all, it)
 	cause := slices.IndexFunc(all, func(other *item) bool { return other.notifies(name) && other.originTitle() == origin.Task })
-	if cause <= it.id || all[cause].dynamic {
+	if own < 0 || cause <= own {
 		return false
 	}
 	distance := slices.IndexFunc(all[cause:], func(other *item) bool { return other.handles(name) && !other.lazy && !other.dynamic })
 	if distance < 0 {
 		return false
 	}
-	place := cause + distance
-	return all[place].rolls || slices.ContainsFunc(all[it.id:place], func(other *item) bool {
-		return (other.notifies(name) || other.silent()) && other.hasWork()
-	})
+	place := all[cause+distance]
+	if place.awaitsItsTurn() {
+		return true
+	}
+	isUrgent := func(other *item) bool { return (other.notifies(name) || other.silent()) && other.differsNow() }
+	mayNeedService := func(other *item) bool { return !other.isIdle() && !isUrgent(other) }
+	return !slices.ContainsFunc(all[own:cause], mayNeedService) && (place.rolls || slices.ContainsFunc(all[own:cause+distance], isUrgent))
+}
+
+// workInOrder returns the work of all stages.
+func (h *Host) workInOrder() (all []*item) {
+	for _, p := range h.parts {
+		if !p.withdrawn {
+			all = append(all, descendants(p.work)...)
+		}
+	}
+	return all
+}
+
+// awaitsItsTurn reports whether the handler is in a rolling update that no run has begun on its host.
+func (it *item) awaitsItsTurn() bool {
+	i := slices.IndexFunc(it.notify, program.Marker.IsUpdate)
+	if i < 0 {
+		return false
+	}
+	_, hasBegun := it.host.handlers.found[it.notify[i].Name]
+	return !hasBegun
+}
+
+// differsNow ignores the forecast and work that always runs. For a task with a condition, ask its marker.
+func (it *item) differsNow() bool {
+	if it.when != nil || !it.probesHere() || !it.probed() {
+		return false
+	}
+	p := it.planFrom(it.seen.Stdout)
+	return p.changes() && !p.change.Always
+}
+
+// isIdle reports whether the item is known to have no work of its own.
+func (it *item) isIdle() bool {
+	switch {
+	case it.step.Kind == program.Try, it.step.Kind == program.Barrier, it.frames():
+		return true
+	case it.marker() != nil, it.when != nil, it.cleansUp && it.lazy:
+		return true
+	}
+	return it.probesHere() && it.probed() && it.planFrom(it.seen.Stdout).inSync()
 }
 
 // hasPostponed reports whether the handler's latest place has left it pending. A flow must do the same then.
@@ -54,6 +99,16 @@ func (h *Host) hasPostponed(handler string) bool {
 		}
 	}
 	return false
+}
+
+// warnOfPostponed follows the failure of a task, which may have needed such a handler.
+func (h *Host) warnOfPostponed() {
+	for _, r := range byName(h.handlers.unclaimed) {
+		if h.hasPostponed(r.Name) {
+			h.events.WarnOf(h.Name, warning.LeftoverHandler.Labelf("%s: handler %s is pending from an earlier run, and waits until after %s; "+
+				"if the failed task needs its service, start that by hand", h.Name, r.Name, r.Origin.Task))
+		}
+	}
 }
 
 func (it *item) handles(handler string) bool {
@@ -67,9 +122,4 @@ func (it *item) notifies(handler string) bool {
 // originTitle returns the item's title as a marker has it.
 func (it *item) originTitle() string {
 	return it.host.handlers.hide(report.Event{Task: it.step.Title, Type: it.eventType()}.Title())
-}
-
-// hasWork ignores the forecast, and is false for a task with a condition, whose marker stands for it.
-func (it *item) hasWork() bool {
-	return it.when == nil && it.probesHere() && it.probed() && it.planFrom(it.seen.Stdout).changes()
 }

@@ -168,6 +168,7 @@ var (
 func (h *Host) Fail(ctx context.Context, stage string, err error) {
 	switch {
 	case fault.Is[*fault.TaskError](err):
+		h.warnOfPostponed()
 		h.failUnfinished(errLost)
 		h.Outcome.err = err
 	case ctx.Err() != nil:

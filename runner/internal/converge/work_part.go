@@ -20,6 +20,8 @@ type Part struct {
 	// Only in a rolling update:
 	before, after, gate []*item
 	marker              []*item // at most one handler, pending until the gate has passed
+
+	withdrawn bool // see [Part.Withdraw]
 }
 
 // Add gives the host more work. All stages are added before the first one runs, so
