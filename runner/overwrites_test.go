@@ -1,8 +1,10 @@
 package runner_test
 
 import (
+	"crypto/rand"
 	"errors"
 	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/hrun-dev/hrun/recipes"
@@ -31,7 +33,46 @@ func TestBuildThatEmptiesItsOutputAndReadsAFileStops(t *testing.T) {
 		}))
 	})
 	a.write("conf", "x")
-	_ = a.expectError("dist/app was removed or overwritten when Build ran again after stage build")
+	_ = a.expectError("dist/app was removed or overwritten while Build ran again after stage build")
+}
+
+func TestBuildThatRemovesAnIntermediateFileWarns(t *testing.T) {
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		a.locally(p, "build", a.compile("mkdir tmp; echo x >tmp/app.o"))
+		return errors.Join(os.RemoveAll(a.dir+"/tmp"), a.ship(p))
+	})
+	result, err := a.client.Apply(t.Context(), a)
+	a.expectShipped(result, err)
+	a.expectWarning(result, "tmp/app.o was removed or overwritten")
+}
+
+// It must not run in parallel, since it needs the trace.
+func TestBuildThatSavesARandomValueSendsTheSame(t *testing.T) {
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		token := rand.Text()
+		a.locally(p, "build", a.compile(""))
+		return errors.Join(os.WriteFile(a.dir+"/token", []byte(token), 0o600),
+			a.onWeb(p, func(h *recipes.Host) { h.Do(file.Content{Path: a.dir + "/out/token", Body: token}) }))
+	})
+	a.expectNoWarning()
+	a.expectFile("out/token", a.read("token"))
+}
+
+func TestPreconditionDoesNotHideAnEarlyListing(t *testing.T) {
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		if !a.lacks("tag") {
+			return errors.New("already released")
+		}
+		names := recipes.Must(filepath.Glob(a.dir + "/dist/*"))
+		a.locally(p, "build", a.compile("touch tag"))
+		return a.onWeb(p, func(h *recipes.Host) {
+			h.Do(a.run("true"))
+			for range names {
+				h.Do(a.upload(h))
+			}
+		})
+	})
+	_ = a.expectError("already released")
 }
 
 func TestBuildThatWritesAFileStillShipsTheNewOne(t *testing.T) {

@@ -69,7 +69,7 @@ type builder struct {
 	restores        restores
 	readingBuilds   int // in a row; see reads.go
 	access          fileAccess
-	buildsOnce      bool          // see [builder.onlyWrites]
+	buildsOnce      bool          // see [builder.observeWrites]
 	stageStarted    time.Time     // after the builds that precede it
 	uncompared      error         // why the running build was not compared after a write; see unbuildable.go
 	rewritten       stepid.Values // see [comparison.keepValues]
@@ -132,6 +132,9 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 		play, reads, err = b.confirmReads(ctx, play)
 	}
 	if err == nil {
+		play, err = b.observeWrites(ctx, play)
+	}
+	if err == nil {
 		play, err = b.pauseAhead(ctx, play)
 	}
 	if err != nil {
@@ -140,7 +143,6 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 	if b.idle > maxIdle {
 		return nil, nil, errors.New("the recipe keeps adding stages for results of tasks that do not run: check Result.Err and Result.Skipped")
 	}
-	b.buildsOnce = b.onlyWrites(play)
 	b.last = play
 	b.sideBuilt = false
 	b.late = lateWork{first: len(b.done), reads: reads, spare: &sideBuild{Play: b.spare}}
@@ -213,7 +215,7 @@ func (b *builder) afterStage(ctx context.Context, s *recipes.Stage) bool {
 		err = b.settersAfterStage(ctx, len(c.changes) > 0)
 	}
 	b.endComparison()
-	b.stale = b.failure(cmp.Or(c.written.check(s.Name), err))
+	b.stale = b.failure(cmp.Or(c.checkWritten(), err))
 	if !b.outdated && b.stale == nil {
 		return true
 	}

@@ -156,6 +156,7 @@ func (c *comparison) compare(ctx context.Context, paused *sideBuild) (outdated b
 		return false, nil
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) && c.failsOnPrecondition(ctx, paused) {
+		c.warnOfKeptFiles(err)
 		return false, nil
 	}
 	if err != nil {

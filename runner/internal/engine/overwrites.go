@@ -1,34 +1,42 @@
 package engine
 
 import (
+	"context"
 	"fmt"
-	"maps"
 	"os"
 	"slices"
+	"strings"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/localos/fileaccess"
 	"github.com/hrun-dev/hrun/internal/localos/nearby"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 // Some recipes empty an output directory in Build, so a build after their stage would remove what that has made.
 //
-// Invariant: no such build is made for a recipe that is seen to read nothing. For any other, the run stops if it
-// has removed or shortened such a file.
+// Invariant: no such build is made for a recipe that is seen to read nothing. For any other, a file that is gone or
+// shorter afterwards gets a warning, and stops the run if a later script names it.
 
-// onlyWrites reports whether a play's build overwrites files and takes no input, so that another would be the same.
-func (b *builder) onlyWrites(play *recipes.Play) bool {
+// observeWrites finds out whether a play's build overwrites files and takes no input, so that another would be the
+// same. It returns the play to run, which must be the last to have written its files.
+func (b *builder) observeWrites(ctx context.Context, play *recipes.Play) (*recipes.Play, error) {
+	b.buildsOnce = false
 	outline := program.OutlineOf(play.Context())
 	hasLocalStage := b.changesLocalFiles(play) && b.nextLocalStage(play) < len(play.Stages)
 	if !hasLocalStage || outline.Hides() || len(play.Needs()) > 0 || !outline.Overwrites() {
-		return false
+		return play, nil
 	}
 	b.collected.Keep()
 	calls, known := b.recordBuild()
 	b.collected.Revert()
 	mayRead := slices.ContainsFunc(calls, func(c fileaccess.Call) bool { return !c.Writes() })
-	return known && len(calls) > 0 && !mayRead
+	b.buildsOnce = known && len(calls) > 0 && !mayRead
+	return b.play(ctx)
 }
 
 // writtenFiles has the sizes of the files that a stage has written, by path.
@@ -52,14 +60,37 @@ func (c *comparison) findWritten() writtenFiles {
 	return found
 }
 
-// check follows the builds after a stage. A file may grow, since it may be the log of this run.
-func (o writtenFiles) check(stage string) error {
-	for _, path := range slices.Sorted(maps.Keys(o)) {
+// checkWritten follows the builds after a stage. A file may grow, since it may be the log of this run.
+func (c *comparison) checkWritten() error {
+	var lost []string
+	for path, size := range c.written {
 		info, err := os.Lstat(path)
-		if os.IsNotExist(err) || err == nil && info.Size() < o[path] {
-			return fmt.Errorf("%s was removed or overwritten when Build ran again after stage %s; "+
-				"Build must not change files, so do that in a task on recipes.ControlNode", path, stage)
+		if os.IsNotExist(err) || err == nil && info.Size() < size {
+			lost = append(lost, path)
 		}
 	}
+	if len(lost) == 0 {
+		return nil
+	}
+	slices.Sort(lost)
+	const problem = "%s was removed or overwritten while Build ran again after stage %s; if Build has done that, move it into a task on recipes.ControlNode"
+	stage, named := c.done[c.at].Name, c.laterPaths()
+	for _, path := range lost {
+		if slices.ContainsFunc(named, func(name string) bool { return strings.HasPrefix(path+"/", name+"/") }) {
+			return fmt.Errorf(problem, path, stage)
+		}
+	}
+	c.run.events.Warn(warning.LocalFile.Labelf(problem, lost[0], stage))
 	return nil
+}
+
+// laterPaths returns the real paths that later scripts seem to name.
+func (c *comparison) laterPaths() (all []string) {
+	for _, s := range program.OutlineOf(c.last.Context()).Between(c.at+1, len(c.last.Stages)) {
+		task, _ := s.FileUse.Task.(tasks.Task)
+		for _, name := range localuse.Mentions(task) {
+			all = append(all, paths.Real(name))
+		}
+	}
+	return all
 }

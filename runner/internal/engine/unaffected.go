@@ -52,7 +52,8 @@ func uploadsOf(steps []stepid.Step) map[string]bool {
 // failsOnPrecondition follows a new build that has failed. It reports whether the recipe only tests the state from
 // before the stage, as in "refuse if the tag exists", and no work needs that build. Paused may be nil.
 func (c *comparison) failsOnPrecondition(ctx context.Context, paused *sideBuild) bool {
-	if paused == nil || program.OutlineOf(c.last.Context()).Hides() || len(c.last.Needs()) > 0 {
+	outline := program.OutlineOf(c.last.Context())
+	if paused == nil || outline.Hides() || len(c.last.Needs()) > 0 || outline.ListsDirectories() {
 		return false
 	}
 	running := c.runningList()

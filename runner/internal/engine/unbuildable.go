@@ -40,7 +40,7 @@ func (c *comparison) unbuildable(err error) error {
 		exposed = c.after(writes, c.stepsRun())
 	}
 	if more || !removed || len(exposed) > len(c.done[c.at].Hosts) { // more than the removal
-		c.run.events.Warn(warning.LocalFile.Labelf("after stage %s, hrun cannot read the recipe's local files again, and keeps them as they were: %v", c.done[c.at].Name, err))
+		c.warnOfKeptFiles(err)
 	}
 	if len(writes) == 0 {
 		return nil
@@ -55,6 +55,10 @@ func (c *comparison) unbuildable(err error) error {
 	c.uncompared = fmt.Errorf("%s may have changed a local file, and hrun cannot build the recipe again: %w", writes[0].Task, err)
 	c.noteUncompared(exposed)
 	return nil
+}
+
+func (c *comparison) warnOfKeptFiles(cause error) {
+	c.run.events.Warn(warning.LocalFile.Labelf("after stage %s, hrun cannot read the recipe's local files again, and keeps them as they were: %v", c.done[c.at].Name, cause))
 }
 
 // writes returns the changes of the stage that may have given a file other content.
