@@ -1,6 +1,9 @@
 package file
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // belongs describes whether a line continues the previous setting. The actual
 // rules depend on the program that reads the file.
@@ -41,6 +44,11 @@ func (f form) belong(lines []string) []belongs {
 		follows = continued(line)
 	}
 	return all
+}
+
+// endsOpen reports whether one more line would continue the last.
+func (f form) endsOpen(lines []string) bool {
+	return f.belong(append(slices.Clip(lines), "x"))[len(lines)] == joined
 }
 
 // continued reports whether a line ends in a backslash that is not escaped by another.

@@ -156,6 +156,8 @@ func (f form) set(old []string, w Setting, uncomment bool) (lines []string, warn
 		case r.partly[i], r.perhaps[i] && (i != keep || !correct || a.value == ""):
 			return nil, "", fmt.Errorf("line %d, %q, continues on the next line and cannot be changed safely; join the lines first", i+1, lines[i])
 		case i == keep && correct:
+		case !shared && startsDocument(lines[i:]):
+			return nil, "", fmt.Errorf("line %d, %q, starts a here-document and cannot be changed safely; use file.Replace", i+1, lines[i])
 		case shared && (!c.alone || i != keep && !c.removable):
 			return nil, "", fmt.Errorf("line %d, %q, has other shell commands and cannot be changed safely; give %s a line of its own, or quote its value", i+1, lines[i], w.Key)
 		case shared && i == keep:
@@ -176,6 +178,8 @@ func (f form) set(old []string, w Setting, uncomment bool) (lines []string, warn
 		held, _ := f.uncommented(lines[r.commented])
 		line := f.commented(f.line(w), w, f.read(held, w.Key).comment)
 		lines[r.commented] = like(lines[r.commented], f.indent(visible, r.commented)+line)
+	case r.end == len(lines) && f.endsOpen(lines):
+		lines = insertAt(lines, r.end, "", f.indent(visible, r.end)+f.line(w))
 	case r.end >= 0:
 		lines = insertAt(lines, r.end, f.indent(visible, r.end)+f.line(w))
 	default:

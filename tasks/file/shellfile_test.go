@@ -65,7 +65,13 @@ func TestSettingsOnSharedLines(t *testing.T) {
 		{"/f", "B=$(cat <<E\nA=2\nE\n)\nA=1\n", "B=$(cat <<E\nA=2\nE\n)\nA=3\n", "B=$(cat <<E\nA=2\nE\n)\n"},
 		{"/f", "cat <<E\nA=1\nE\n", "cat <<E\nA=3\nE\n", "cat <<E\nA=1\nE\n"},
 		{"/f", "x <<E\nA=1\nE\ny <<E\nA=2\nE\n", refused, "x <<E\nA=1\nE\ny <<E\nA=2\nE\n"},
+		{"/f", "cat <<'END OF'\nA=2\nEND OF\nA=1\n", "cat <<'END OF'\nA=2\nEND OF\nA=3\n", "cat <<'END OF'\nA=2\nEND OF\n"},
+		{"/f", "B=1 # see <<E\nA=1\nx <<E\nE\n", "B=1 # see <<E\nA=3\nx <<E\nE\n", "B=1 # see <<E\nx <<E\nE\n"},
+		{"/f", "A=1; cat <<E\nA=2\nE\n", refused, refused},
 		{"/f", "A=2\nB=1<<E\nA=1\n", "A=3\nB=1<<E\n", "B=1<<E\n"},
+
+		// A last line that goes on.
+		{"/f", "B=1 \\\n", "B=1 \\\n\nA=3\n", "B=1 \\\n"},
 
 		// One value.
 		{"/f.sh", "A=\"1; B=2\"\n", "A=3\n", ""},

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+	"github.com/hrun-dev/hrun/tasks/internal/text"
 )
 
 // shellWord is a word as it is written, and its offset in the line.
@@ -136,7 +137,7 @@ func withoutDocuments(lines []string) []string {
 	for i := range lines {
 		start := i + 1
 		for _, delimiter := range delimiters(lines[i]) {
-			length := 1 + slices.IndexFunc(lines[start:], func(line string) bool { return strings.Trim(line, "\t\r") == delimiter })
+			length := lengthOfDocument(lines[start:], delimiter)
 			copy(lines[start:], slices.Repeat([]string{":"}, length))
 			start += length
 		}
@@ -144,15 +145,26 @@ func withoutDocuments(lines []string) []string {
 	return lines
 }
 
+// startsDocument reports whether a here-document follows the first of the lines.
+func startsDocument(lines []string) bool {
+	return slices.ContainsFunc(delimiters(lines[0]), func(delimiter string) bool { return lengthOfDocument(lines[1:], delimiter) > 0 })
+}
+
+// lengthOfDocument counts its lines with the delimiter. It returns 0 if there is none.
+func lengthOfDocument(lines []string, delimiter string) int {
+	return 1 + slices.IndexFunc(lines, func(line string) bool { return strings.Trim(line, "\t\r") == delimiter })
+}
+
 // delimiters returns those of the here-documents that a line starts.
 func delimiters(line string) (all []string) {
 	if !strings.Contains(line, "<<") || strings.HasPrefix(strings.TrimSpace(line), "#") {
 		return nil
 	}
-	for _, m := range documentStart().FindAllStringSubmatch(line, -1) {
-		all = append(all, m[1])
+	code, _ := text.CutComment(line, "#")
+	for _, m := range documentStart().FindAllStringSubmatch(code, -1) {
+		all = append(all, strings.Trim(m[1], `"'\`))
 	}
 	return all
 }
 
-var documentStart = lazyregexp.New(`(?:^|[^<])<<-?[ \t]*["'\\]?(\w[\w.-]*)`)
+var documentStart = lazyregexp.New(`(?:^|[^<])<<-?[ \t]*('[^']+'|"[^"]+"|\\?\w[\w.-]*)`)
