@@ -260,3 +260,21 @@ func TestLeftoverBesideUnseenWorkCanBePicked(t *testing.T) {
 		})
 	}
 }
+
+func TestPartialRunRemembersTheFunctionsThatItLeavesOut(t *testing.T) {
+	l := newLab(t)
+	site := func(files ...tasks.Task) recipes.Recipe {
+		return building(func(p *recipes.Play) error {
+			p.Stage("one", p.Inventory.Hosts(), roleOf(func(h *recipes.Host) { h.Do(files...) }))
+			p.Stage("two", p.Inventory.Hosts(), roleOf(func(h *recipes.Host) {
+				after(h, read(h), func(h *recipes.Host) { h.Do(l.content("late")) })
+			}))
+			return nil
+		})
+	}
+	l.recipe = site(l.content("kept"), l.content("dropped"))
+	l.apply()
+	l.apply(func(s *settings) { s.Filter.Stages = []string{"one"} })
+	l.recipe = site(l.content("kept"))
+	l.expect("pruned", l.pruned(), "dropped")
+}
