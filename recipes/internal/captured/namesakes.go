@@ -39,7 +39,7 @@ func (f *File) mayShare(name string, user, other ast.Node) bool {
 	}
 	l := f.links()
 	isGlobal := len(l.declarations[name]) > 0 // a local variable may hide it in only a part of the user
-	return isGlobal || l.leads(user, other) || l.leads(other, user)
+	return isGlobal || l.leads(user, other) || l.leads(other, user) || l.areInOneBuild(user, other)
 }
 
 // links is how the top-level declarations of a package refer to each other.
@@ -84,6 +84,17 @@ func (l links) follow(d ast.Node, seen map[ast.Node]bool) map[ast.Node]bool {
 func (l links) leads(from, to ast.Node) bool {
 	for d := range l.reach[from]() {
 		if d == to || l.open[d] {
+			return true
+		}
+	}
+	return false
+}
+
+// areInOneBuild reports whether a function of a build reaches two declarations, and so may pass a value between them.
+func (l links) areInOneBuild(a, b ast.Node) bool {
+	for d, reach := range l.reach {
+		fn, isFunction := d.(*ast.FuncDecl)
+		if isFunction && builds(fn.Type) && reach()[a] && reach()[b] {
 			return true
 		}
 	}

@@ -58,3 +58,14 @@ func TestReadOfANamesake(t *testing.T) {
 		}
 	}
 }
+
+func TestNamesakeThatACommonCallerPassesOn(t *testing.T) {
+	const helper = `package p; func count(h *Host, m map[string]Result) { h.After(step, func(h *Host, r Result) { m[h.Name] = r }) }`
+	const caller = `package p; type M map[string]Result
+func (o O) Build(p *Play) { all := M{}; count(p.h, all); all.publish(p) }
+func (m M) publish(p *Play) { use(m["a"]) }`
+	fn := captured.Parse([]byte(helper), func() [][]byte { return [][]byte{[]byte(caller)} }).Functions()[1]
+	if fn.Field != "m" {
+		t.Errorf("the build reads %q", fn.Field)
+	}
+}
