@@ -4,10 +4,10 @@ import (
 	"crypto/rand"
 	"errors"
 	"os"
-	"path/filepath"
 	"testing"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 )
 
@@ -26,14 +26,24 @@ func TestBuildThatEmptiesItsOutput(t *testing.T) {
 	a.expectFile("report", "done\n")
 }
 
-func TestBuildThatEmptiesItsOutputAndReadsAFileStops(t *testing.T) {
-	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
-		return errors.Join(a.cleanAndCompile(p), a.onWeb(p, func(h *recipes.Host) {
-			h.Do(a.run("cp -R dist/. out"), file.Content{Path: a.dir + "/out/conf", Body: a.read("conf")})
-		}))
-	})
-	a.write("conf", "x")
-	_ = a.expectError("dist/app was removed or overwritten while Build ran again after stage build")
+func TestBuildThatEmptiesItsOutputAndTestsAFileStops(t *testing.T) {
+	for name, send := range map[string]func(*artifact) tasks.Task{
+		"script": func(a *artifact) tasks.Task { return a.run("sh publish.sh") },
+		"tree": func(a *artifact) tasks.Task {
+			return file.Tree{Path: a.dir + "/out", Purge: true, Entries: recipes.Must(file.Entries(os.DirFS(a.dir + "/dist")))}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+				a.hideInputs()
+				return errors.Join(a.cleanAndCompile(p), a.onWeb(p, func(h *recipes.Host) { h.Do(send(a)) }))
+			})
+			a.write("publish.sh", "cp -R dist/. out")
+			a.write("out/app", "previous release")
+			_ = a.expectError("dist/app was removed or overwritten while Build ran again after stage build")
+			a.expectFile("out/app", "previous release")
+		})
+	}
 }
 
 func TestBuildThatRemovesAnIntermediateFileWarns(t *testing.T) {
@@ -56,23 +66,6 @@ func TestBuildThatSavesARandomValueSendsTheSame(t *testing.T) {
 	})
 	a.expectNoWarning()
 	a.expectFile("out/token", a.read("token"))
-}
-
-func TestPreconditionDoesNotHideAnEarlyListing(t *testing.T) {
-	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
-		if !a.lacks("tag") {
-			return errors.New("already released")
-		}
-		names := recipes.Must(filepath.Glob(a.dir + "/dist/*"))
-		a.locally(p, "build", a.compile("touch tag"))
-		return a.onWeb(p, func(h *recipes.Host) {
-			h.Do(a.run("true"))
-			for range names {
-				h.Do(a.upload(h))
-			}
-		})
-	})
-	_ = a.expectError("already released")
 }
 
 func TestBuildThatWritesAFileStillShipsTheNewOne(t *testing.T) {

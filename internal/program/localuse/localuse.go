@@ -97,23 +97,10 @@ func Paths(t tasks.Task) (names []string) {
 	return slices.DeleteFunc(append(names, dir), func(name string) bool { return !path.IsAbs(name) })
 }
 
-// Mentions returns the words of a script as paths on this machine, each up to its first wildcard. It leaves out
-// the script's directory and those above it. The task may be nil.
-func Mentions(t tasks.Task) (names []string) {
-	dir, script, _ := scriptOf(t)
-	dir, _ = filepath.Abs(dir) // without a working directory, only absolute paths can match
-	isSeparator := func(c rune) bool { return strings.ContainsRune(" \t\n\"';&|<>()=", c) }
-	for word := range strings.FieldsFuncSeq(script, isSeparator) {
-		name, _, _ := strings.Cut(word, "*")
-		if !path.IsAbs(name) {
-			name = dir + "/" + name
-		}
-		name = path.Clean(name)
-		if name != "/" && !strings.HasPrefix(dir+"/", name+"/") {
-			names = append(names, name)
-		}
-	}
-	return names
+// IsScript reports whether a task is known to run a script.
+func IsScript(t tasks.Task) bool {
+	_, _, isScript := scriptOf(t)
+	return isScript
 }
 
 // MaySend reports whether a task may leave the old content of a local file on its host. An upload

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"slices"
-	"strings"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/localos/fileaccess"
@@ -15,12 +14,13 @@ import (
 	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/file"
 )
 
 // Some recipes empty an output directory in Build, so a build after their stage would remove what that has made.
 //
 // Invariant: no such build is made for a recipe that is seen to read nothing. For any other, a file that is gone or
-// shorter afterwards gets a warning, and stops the run if a later script names it.
+// shorter afterwards stops the run, or gets a warning if no later step can use it.
 
 // observeWrites finds out whether a play's build overwrites files and takes no input, so that another would be the
 // same. It returns the play to run, which must be the last to have written its files.
@@ -74,23 +74,36 @@ func (c *comparison) checkWritten() error {
 	}
 	slices.Sort(lost)
 	const problem = "%s was removed or overwritten while Build ran again after stage %s; if Build has done that, move it into a task on recipes.ControlNode"
-	stage, named := c.done[c.at].Name, c.laterPaths()
-	for _, path := range lost {
-		if slices.ContainsFunc(named, func(name string) bool { return strings.HasPrefix(path+"/", name+"/") }) {
-			return fmt.Errorf(problem, path, stage)
-		}
+	stage := c.done[c.at].Name
+	if c.mayMiss(c.last, lost) || c.renewed != nil && c.mayMiss(c.renewed.Play, lost) {
+		return fmt.Errorf(problem, lost[0], stage)
 	}
 	c.run.events.Warn(warning.LocalFile.Labelf(problem, lost[0], stage))
 	return nil
 }
 
-// laterPaths returns the real paths that later scripts seem to name.
-func (c *comparison) laterPaths() (all []string) {
-	for _, s := range program.OutlineOf(c.last.Context()).Between(c.at+1, len(c.last.Stages)) {
-		task, _ := s.FileUse.Task.(tasks.Task)
-		for _, name := range localuse.Mentions(task) {
-			all = append(all, paths.Real(name))
+// mayMiss reports whether the later stages of a play may have used some files of this machine.
+func (c *comparison) mayMiss(play *recipes.Play, files []string) bool {
+	outline := program.OutlineOf(play.Context())
+	if outline.ListsDirectories() {
+		return true
+	}
+	for at := c.at + 1; at < len(play.Stages); at++ {
+		isLocal := slices.ContainsFunc(outline.Targets(at), c.isLocal)
+		for _, s := range stepsOf(play, at) {
+			task, _ := s.FileUse.Task.(tasks.Task)
+			upload, isUpload := task.(file.Upload)
+			switch {
+			case isUpload && localuse.TestsOrigin(upload):
+				if slices.Contains(files, paths.Real(localuse.OriginOf(upload).Path)) {
+					return true
+				}
+			case s.Opaque, localuse.CopiesLocalFiles(task), s.FileUse.InSource.ShowsRead():
+				return true
+			case isLocal && (task == nil || localuse.IsScript(task)):
+				return true
+			}
 		}
 	}
-	return all
+	return false
 }
