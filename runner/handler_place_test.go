@@ -179,3 +179,29 @@ func TestPendingHandlerStaysInItsRollingUpdateAfterANewBuild(t *testing.T) {
 		t.Errorf("the log is %q; error: %v", got, err)
 	}
 }
+
+func TestPendingHandlerStaysInAnUpdateWithoutOtherSteps(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a")
+	l.write("a", "unit", "1\n")
+	s := service{l, "1", "good", "stages"}
+	site := recipe(func(p *recipes.Play) error {
+		p.Stage("install", p.Inventory.Hosts(), asRole(s.install))
+		p.Stage("configure", p.Inventory.Hosts(), asRole(func(h *recipes.Host) {
+			s.restart(h).Rolling = &recipes.Rolling{Name: "web"}
+			h.Do(command.Run{Name: "prepare", Script: s.step("prepare", "true")})
+		}), asRole(s.configure))
+		return nil
+	})
+	l.write("a", "broken", "restart\n")
+	_, err := l.apply(t.Context(), runner.Options{}, site)
+	if err == nil {
+		t.Fatal("the first run has succeeded")
+	}
+	l.write("a", "broken", "")
+	l.write("a", "log", "")
+	_, err = l.apply(t.Context(), runner.Options{}, site)
+	if got := l.read("a", "log"); err != nil || got != "prepare\nrestart\n" {
+		t.Errorf("the log is %q; error: %v", got, err)
+	}
+}

@@ -61,11 +61,11 @@ func (h *Host) workInOrder() (all []*item) {
 	return all
 }
 
-// awaitsItsTurn reports whether the handler is in a rolling update that no run has begun on its host.
+// awaitsItsTurn reports whether the handler is in a rolling update that no run is known to have begun on its host.
 func (it *item) awaitsItsTurn() bool {
 	i := slices.IndexFunc(it.notify, program.Marker.IsUpdate)
-	if i < 0 {
-		return false
+	if i < 0 { // an update without other steps leaves no marker
+		return it.rolls
 	}
 	_, hasBegun := it.host.handlers.found[it.notify[i].Name]
 	return !hasBegun
