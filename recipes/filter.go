@@ -124,7 +124,7 @@ func (f Filter) trim(p *Play) {
 	p.applyLeftOutRules()
 }
 
-// keepUnfiltered precedes a filter. It keeps each host's work for [program.Part.Unfiltered], which few runs call.
+// keepUnfiltered precedes a filter. It keeps each host's work for [program.Part.Unfiltered].
 func (p *Play) keepUnfiltered() {
 	copies := map[string][]*Stage{}
 	for _, s := range p.Stages {

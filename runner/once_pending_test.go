@@ -267,3 +267,35 @@ func TestStandbyThatTakesOverIsWaitedFor(t *testing.T) {
 		}
 	})
 }
+
+func TestOnceStagePrefersAHandlerToAConditionThatAfterMayNotAddAgain(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a", "b")
+	steps := service{l: l}
+	site := func(version, conf string) recipe {
+		return func(p *recipes.Play) error {
+			p.StageOnce("schema", p.Inventory.Hosts(), asRole(func(h *recipes.Host) {
+				h.After(h.Task(command.Read{Name: "version", Script: sh.Cmd("printf", version)}), func(h *recipes.Host, r recipes.Result) error {
+					if r.Stdout == "old" {
+						schema := h.Task(l.word("a", "schema", "1"))
+						h.Task(command.Run{Name: "convert", Script: "false"}).IfChanged(schema)
+					}
+					return nil
+				})
+				h.Task(l.word("a", "conf", conf)).Notify(h.Handler("migrate", command.Action{Script: steps.step("migrate", "true")}))
+			}))
+			return nil
+		}
+	}
+	l.write("a", "broken", "migrate\n")
+	_, onFirst := l.apply(t.Context(), runner.Options{}, site("old", "1"))
+	_, onStandby := l.apply(t.Context(), runner.Options{Limit: "b"}, site("new", "2"))
+	if onFirst == nil || onStandby == nil {
+		t.Fatalf("the first runs have ended with %v and %v", onFirst, onStandby)
+	}
+	l.write("a", "broken", "")
+	_, err := l.apply(t.Context(), runner.Options{}, site("new", "2"))
+	if got := l.read("a", "log"); err != nil || got != "migrate\n" {
+		t.Errorf("the log is %q; error: %v", got, err)
+	}
+}

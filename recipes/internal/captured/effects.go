@@ -43,7 +43,7 @@ type Function struct {
 	MayKeepHost bool // it is idle, but seems to have a host from elsewhere; see holders.go
 
 	KeepsNothing bool // it is known to do nothing else; see keeps.go
-	Plain        bool // it is also known to add no role, and no task with IfChanged
+	Plain        bool // it is known to add no role, and no task with IfChanged
 	Conceals     bool // it seems to make a secret of its step's output; see conceals.go
 	KeepsRandom  bool // it seems to keep a random value for the program
 
@@ -90,9 +90,8 @@ func (f *File) Functions() map[int]Function {
 		build, run := build.seenBy(b), run.seenBy(b)
 		fn, given := b.function(build, run, f.resets(b.build, build)), b.call.Args[1]
 		sets := len(b.targets)+len(b.locals) > 0 // this includes the helpers that make its tasks
-		called := map[*ast.BlockStmt]bool{}
-		fn.KeepsNothing = !sets && !fn.UsesUp && f.calleeOnlyAddsWork(given, b.declaration, called)
-		fn.Plain = fn.KeepsNothing && arePlain(called, b.hosts)
+		fn.KeepsNothing = !sets && !fn.UsesUp && f.calleeOnlyAddsWork(given, b.declaration, map[*ast.BlockStmt]bool{})
+		fn.Plain = f.isPlain(given, b.declaration, map[*ast.BlockStmt]bool{})
 		fn.KeepsRandom = fn.Collects && b.keepsDrawnValue(f.functionOf(given, b.declaration))
 		fn.Conceals = concealsOutput(f.functionOf(given, b.declaration))
 		fn.Digest = f.digestOf(given, b.declaration)

@@ -113,6 +113,8 @@ func migrate(target *Host) error { target.Task(task).IfChanged(target.Task(other
 	for body, want := range map[string]bool{
 		`if r.Changed { h.Task(task).Notify(reload) }`: true,
 		`install(h)`: true,
+		`s.version = r.Stdout; log.Print(r); h.Do(task)`:                      true,
+		`a := h.Task(task); library.Follow(a)`:                                false,
 		`h.After(h.Task(task), func(h *Host, r Result) error { install(h) })`: true,
 		`s := h.Task(task); h.Task(other).IfChanged(s)`:                       false,
 		`return migrate(h)`: false,

@@ -57,27 +57,57 @@ func (f *File) calleeOnlyAddsWork(e ast.Expr, declaration ast.Node, seen map[*as
 	return f.onlyAddsWork(callee, declaration, seen)
 }
 
-// arePlain reports whether some functions have no IfChanged, and give their host to no code that may have one.
-func arePlain(bodies map[*ast.BlockStmt]bool, hosts []string) bool {
+// isPlain reports whether the function that an expression stands for has no IfChanged, and gives its host to no
+// code that may have one.
+func (f *File) isPlain(e ast.Expr, declaration ast.Node, seen map[*ast.BlockStmt]bool) bool {
+	fn := f.functionOf(e, declaration)
+	if fn == nil || seen[fn.Body] {
+		return fn != nil
+	}
+	seen[fn.Body] = true
+	if closureOf(e, declaration) == nil {
+		declaration = f.declarationOf(e)
+	}
+	hosts := slices.Concat(parametersIn(declaration, "Host"), parametersIn(fn, "Host"))
 	isHost := func(e ast.Expr) bool {
 		id, ok := e.(*ast.Ident)
 		return ok && slices.Contains(hosts, id.Name)
 	}
-	for body := range bodies {
-		for n := range ast.Preorder(body) {
-			call, isCall := n.(*ast.CallExpr)
-			if !isCall || len(call.Args) == 0 {
-				continue
-			}
-			_, isMethod := call.Fun.(*ast.SelectorExpr) // the package may only have a namesake of that
-			_, getsLiteral := call.Args[len(call.Args)-1].(*ast.FuncLit)
-			getsHost := slices.Contains([]string{"After", "Try", "Rescue", "Rollback", "Always"}, nameOf(call.Fun))
-			if nameOf(call.Fun) == "IfChanged" || getsHost && !getsLiteral || isMethod && slices.ContainsFunc(call.Args, isHost) {
-				return false
-			}
+	isStep := func(e ast.Expr) bool {
+		values := append(valuesOf(rootOf(e), fn), e)
+		return slices.ContainsFunc(values, func(value ast.Expr) bool {
+			call, isCall := value.(*ast.CallExpr)
+			return isCall && slices.Contains(hosts, receiverOfChain(call))
+		})
+	}
+	for n := range ast.Preorder(fn.Body) {
+		call, isCall := n.(*ast.CallExpr)
+		if !isCall {
+			continue
+		}
+		_, isMethod := call.Fun.(*ast.SelectorExpr) // the package may only have a namesake of that
+		isKnown := f.functionOf(call.Fun, declaration) != nil
+		switch {
+		case nameOf(call.Fun) == "IfChanged", takesUnseenRole(call):
+			return false
+		case slices.ContainsFunc(call.Args, isHost) && (isMethod || !isKnown):
+			return false
+		case slices.ContainsFunc(call.Args, isStep) && !isKnown && !slices.Contains(hosts, receiverOfChain(call)):
+			return false
+		case isKnown && !f.isPlain(call.Fun, declaration, seen):
+			return false
 		}
 	}
 	return true
+}
+
+// takesUnseenRole reports whether a call gives a host to a function that is not written in place.
+func takesUnseenRole(call *ast.CallExpr) bool {
+	if len(call.Args) == 0 || !slices.Contains([]string{"After", "Try", "Rescue", "Rollback", "Always"}, nameOf(call.Fun)) {
+		return false
+	}
+	_, isLiteral := call.Args[len(call.Args)-1].(*ast.FuncLit)
+	return !isLiteral
 }
 
 func addsTasks(call *ast.CallExpr, hosts []string) bool {

@@ -66,12 +66,22 @@ func (it *item) completes(r program.Record) bool {
 // CanBeUnfinished reports whether the parts have any work that may be pending.
 func CanBeUnfinished(parts []*Part) bool { return len(markerItems(parts)) > 0 }
 
-// IsUnfinished reports whether an earlier run has left work pending that only these parts of the host will do. A host
+// Unfinished says how sure it is that a host has pending work of a stage. Higher goes first.
+type Unfinished int
+
+// The values of Unfinished.
+const (
+	Finished          Unfinished = iota
+	PerhapsUnfinished            // a function of After has left it, and may not add it again
+	SurelyUnfinished
+)
+
+// Unfinished finds out whether an earlier run has left work pending that only these parts of the host will do. A host
 // that cannot be asked counts as finished, with a warning, and as unchecked in a check.
-func (h *Host) IsUnfinished(ctx context.Context, parts []*Part) bool {
+func (h *Host) Unfinished(ctx context.Context, parts []*Part) (found Unfinished) {
 	own := markerItems(parts)
 	if len(own) == 0 || h.Failed() || h.Outcome.Absent() || h.conn.failedEarly() {
-		return false
+		return Finished
 	}
 	others := markerItems(slices.DeleteFunc(slices.Clone(h.parts), func(p *Part) bool { return slices.Contains(parts, p) }))
 	var unclear []program.Record
@@ -87,14 +97,18 @@ func (h *Host) IsUnfinished(ctx context.Context, parts []*Part) bool {
 		}
 		switch {
 		case slices.ContainsFunc(others, takesIt):
+		case slices.ContainsFunc(own, func(it *item) bool { return it.completes(r) }) && !mayBeForeign:
+			return SurelyUnfinished
 		case slices.ContainsFunc(own, isOwn) && !mayBeForeign:
-			return true
+			found = PerhapsUnfinished
 		case isOfRole(r) && (slices.ContainsFunc(own, isOwn) || slices.ContainsFunc(own, (*item).mayAddRole)):
 			unclear = append(unclear, stored)
 		}
 	}
-	h.warnOfUnclear(parts[0].Stage, unclear)
-	return false
+	if found == Finished {
+		h.warnOfUnclear(parts[0].Stage, unclear)
+	}
+	return found
 }
 
 // originalOf gives a copy the name of its marker, and reports whether the parts are not known to take it back.
@@ -188,5 +202,5 @@ func (h *Host) TakeOver() { h.eager = true }
 
 // WarnOfUnfinished says that a stage which runs once does so elsewhere, although this host has work left from it.
 func (h *Host) WarnOfUnfinished(stage string) {
-	h.events.WarnOf(h.Name, warning.LeftoverHandler.Labelf("%s: stage %s has pending work here from an earlier run, but runs on another host that has some too; apply again", h.Name, stage))
+	h.events.WarnOf(h.Name, warning.LeftoverHandler.Labelf("%s: stage %s has pending work here from an earlier run, but runs on another host that has some too; apply again, if need be with only this host", h.Name, stage))
 }

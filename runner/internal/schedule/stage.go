@@ -1,6 +1,7 @@
 package schedule
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync/atomic"
@@ -81,24 +82,30 @@ func (st *stage) preferUnfinished(ctx context.Context) (moved bool) {
 	}
 	first := st.workers()[0]
 	standbys := filter(st.hosts, func(h *converge.Host) bool { return h != first && converge.CanBeUnfinished(st.partsOf(h)) })
-	unfinished := st.unfinished(ctx, standbys)
+	found := map[*converge.Host]converge.Unfinished{}
+	unfinished := st.unfinished(ctx, standbys, found)
 	if len(unfinished) == 0 {
 		return false
 	}
-	unfinished = append(st.unfinished(ctx, []*converge.Host{first}), unfinished...)
+	unfinished = append(st.unfinished(ctx, []*converge.Host{first}, found), unfinished...)
+	slices.SortStableFunc(unfinished, func(a, b *converge.Host) int { return cmp.Compare(found[b], found[a]) })
 	st.hosts = slices.Concat(unfinished[:1], filter(st.hosts, func(h *converge.Host) bool { return h != unfinished[0] }))
 	unfinished[0].TakeOver()
 	st.fleet.InOrder(unfinished[1:], func(h *converge.Host) { h.WarnOfUnfinished(st.spec.Name) }, nil)
 	return unfinished[0] != first
 }
 
-func (st *stage) unfinished(ctx context.Context, hosts []*converge.Host) []*converge.Host {
+// unfinished returns the hosts that have pending work of the stage, and notes how sure that is.
+func (st *stage) unfinished(ctx context.Context, hosts []*converge.Host, to map[*converge.Host]converge.Unfinished) []*converge.Host {
 	if len(hosts) == 0 {
 		return nil
 	}
-	var found converge.Results[bool]
-	st.fleet.Each(converge.Forks, hosts, func(h *converge.Host) { found.Set(h, h.IsUnfinished(ctx, st.partsOf(h))) })
-	return filter(hosts, found.Of)
+	var found converge.Results[converge.Unfinished]
+	st.fleet.Each(converge.Forks, hosts, func(h *converge.Host) { found.Set(h, h.Unfinished(ctx, st.partsOf(h))) })
+	for _, h := range hosts {
+		to[h] = found.Of(h)
+	}
+	return filter(hosts, func(h *converge.Host) bool { return to[h] != converge.Finished })
 }
 
 func (st *stage) partsOf(h *converge.Host) (parts []*converge.Part) {
