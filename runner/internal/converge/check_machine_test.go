@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -40,7 +41,7 @@ func (rebooting) Plan(string) (c tasks.Change, _ error) {
 }
 
 func TestChrootIsNeverRebooted(t *testing.T) {
-	it := &item{task: rebooting{}, host: &Host{fleet: &Fleet{}}}
+	it := &item{step: &program.Step{}, task: rebooting{}, host: &Host{fleet: &Fleet{}}}
 	it.host.inventory.Connection.Kind = inventory.Chroot
 	if p := it.planFrom(""); p.err == nil || p.fixable() || !strings.Contains(p.err.Error(), "would reboot the control node") {
 		t.Errorf("the plan has the error %v", p.err)
