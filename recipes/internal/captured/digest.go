@@ -24,15 +24,11 @@ func (f *File) writeWords(w io.Writer, code, declaration ast.Node, seen map[*ast
 		case *ast.BasicLit:
 			fmt.Fprintln(w, n.Value)
 		case *ast.CallExpr:
-			callee := f.functionOf(n.Fun, declaration)
+			callee, around := f.calleeOf(n.Fun, declaration)
 			if callee == nil || seen[callee.Body] {
 				continue
 			}
 			seen[callee.Body] = true
-			around := declaration
-			if closureOf(n.Fun, declaration) == nil {
-				around = f.declarationOf(n.Fun)
-			}
 			f.writeWords(w, callee.Body, around, seen)
 		}
 	}

@@ -116,6 +116,15 @@ func (f *File) functionOf(e ast.Expr, declaration ast.Node) *ast.FuncLit {
 	return nil
 }
 
+// calleeOf is like [File.functionOf], and also returns the declaration that has the function.
+func (f *File) calleeOf(e ast.Expr, declaration ast.Node) (*ast.FuncLit, ast.Node) {
+	callee := f.functionOf(e, declaration)
+	if callee == nil || closureOf(e, declaration) != nil {
+		return callee, declaration
+	}
+	return callee, f.declarationOf(e)
+}
+
 // usesFor returns the uses by the build, and by all of a recipe's code, in the files that matter for the targets.
 func (f *File) usesFor(targets []target) (build, run uses) {
 	texts := []string{") Build("}

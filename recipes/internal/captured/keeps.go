@@ -47,27 +47,18 @@ func (f *File) onlyAddsWork(fn *ast.FuncLit, declaration ast.Node, seen map[*ast
 
 // calleeOnlyAddsWork reports false if the package does not show which function an expression stands for.
 func (f *File) calleeOnlyAddsWork(e ast.Expr, declaration ast.Node, seen map[*ast.BlockStmt]bool) bool {
-	callee := f.functionOf(e, declaration)
-	if callee == nil {
-		return false
-	}
-	if closureOf(e, declaration) == nil {
-		declaration = f.declarationOf(e)
-	}
-	return f.onlyAddsWork(callee, declaration, seen)
+	callee, declaration := f.calleeOf(e, declaration)
+	return callee != nil && f.onlyAddsWork(callee, declaration, seen)
 }
 
 // isPlain reports whether the function that an expression stands for has no IfChanged, and gives its host to no
 // code that may have one.
 func (f *File) isPlain(e ast.Expr, declaration ast.Node, seen map[*ast.BlockStmt]bool) bool {
-	fn := f.functionOf(e, declaration)
+	fn, declaration := f.calleeOf(e, declaration)
 	if fn == nil || seen[fn.Body] {
 		return fn != nil
 	}
 	seen[fn.Body] = true
-	if closureOf(e, declaration) == nil {
-		declaration = f.declarationOf(e)
-	}
 	hosts := slices.Concat(parametersIn(declaration, "Host"), parametersIn(fn, "Host"))
 	isHost := func(e ast.Expr) bool {
 		id, ok := e.(*ast.Ident)

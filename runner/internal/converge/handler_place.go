@@ -12,7 +12,8 @@ import (
 // pending, the first place completes it, since the service may be down and the tasks that follow may need it.
 //
 // Invariant: a place before the marker's cause leaves it pending if the handler would otherwise skip its rolling
-// update, or come before a correction or a pending task. It only does so if no work before the cause can suffer.
+// update, or come before a correction or a pending task. Unless that update has yet to begin on the host, no task
+// between the place and the cause may have other work, since it might need the service.
 
 // waitsForCause reports whether the item is such a place.
 func (it *item) waitsForCause() bool {
@@ -48,7 +49,11 @@ func (it *item) hasBetterPlace(origin program.Origin) bool {
 	}
 	isUrgent := func(other *item) bool { return (other.notifies(name) || other.silent()) && other.differsNow() }
 	mayNeedService := func(other *item) bool { return !other.isIdle() && !isUrgent(other) }
-	return !slices.ContainsFunc(all[own:cause], mayNeedService) && (place.rolls || slices.ContainsFunc(all[own:cause+distance], isUrgent))
+	beforeCause, beforePlace := all[own:cause], all[own:cause+distance]
+	if slices.ContainsFunc(beforeCause, mayNeedService) {
+		return false
+	}
+	return place.rolls || slices.ContainsFunc(beforePlace, isUrgent)
 }
 
 // workInOrder returns the work of all stages.
