@@ -39,6 +39,13 @@ func (c Call) Writes() bool {
 	return c.Within("os.Chmod", "os.Create", "os.CreateTemp", "os.Mkdir", "os.MkdirAll", "os.Remove", "os.RemoveAll", "os.Truncate", "os.WriteFile")
 }
 
+// OnlyReads reports whether the call is known to leave all files as they are.
+func (c Call) OnlyReads() bool {
+	return !c.Writes() && c.Action != Starts && c.Within("os.Lstat", "os.Open", "os.ReadDir", "os.ReadFile", "os.Readlink", "os.Stat",
+		"os.(*File).ReadDir", "os.(*File).Readdir", "os.(*File).Readdirnames", "os.(*File).Seek", "os.(*File).Stat",
+		"github.com/hrun-dev/hrun/tasks/file.Local")
+}
+
 // Within reports whether its stack has one of some functions.
 func (c Call) Within(functions ...string) bool {
 	return slices.ContainsFunc(c.Stack, func(f xtrace.StackFrame) bool { return slices.Contains(functions, f.Func) })

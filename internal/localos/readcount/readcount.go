@@ -1,4 +1,4 @@
-// Package readcount tells whether some code has read a file, from the counters that Linux keeps for a process.
+// Package readcount tells whether some code has read or written a file, from the counters that Linux keeps for a process.
 //
 // The counters of a thread would leave out other goroutines, even those that the code starts. They also need
 // [runtime.LockOSThread], which crashes a program that resumes an earlier [iter.Pull].
@@ -6,6 +6,7 @@ package readcount
 
 import (
 	"fmt"
+	"math"
 	"syscall"
 )
 
@@ -43,6 +44,18 @@ func MayReadMore(fn func() (known int64)) bool {
 		during.reads = during.writes
 	}
 	return during.bytesRead != 0 && !during.onlyWakeups()
+}
+
+// MostWritten calls a function, and returns how many bytes the process has written meanwhile. On other systems
+// it returns [math.MaxInt64].
+func MostWritten(fn func()) int64 {
+	before, size := current()
+	fn()
+	after, sizeAfter := current()
+	if size == 0 || sizeAfter == 0 || after.bytesRead == 0 {
+		return math.MaxInt64
+	}
+	return after.bytesWritten - before.bytesWritten
 }
 
 // onlyWakeups also compares the numbers of calls, so that it does not mistake an 8-byte file for a wakeup.

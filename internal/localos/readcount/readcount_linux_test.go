@@ -1,6 +1,7 @@
 package readcount
 
 import (
+	"cmp"
 	"os"
 	"os/exec"
 	"runtime"
@@ -65,5 +66,17 @@ func TestMayReadMore(t *testing.T) {
 		if always != want {
 			t.Errorf("got %v for %d known bytes", always, known)
 		}
+	}
+}
+
+func TestMostWritten(t *testing.T) {
+	const size = 1 << 16
+	path := t.TempDir() + "/file"
+	var err error
+	own := MostWritten(func() { err = os.WriteFile(path, make([]byte, size), 0o600) })
+	ofChild := MostWritten(func() { err = cmp.Or(err, exec.Command("dd", "if="+path, "of="+path+".copy").Run()) })
+	idle := MostWritten(func() {})
+	if err != nil || own < size || ofChild < size || idle >= size {
+		t.Errorf("got %d, %d and %d bytes; error: %v", own, ofChild, idle, err)
 	}
 }

@@ -47,6 +47,8 @@ type builder struct {
 	answers   map[any]any // see [program.Outline.Answers]
 	setters   setters
 	collected collected
+	saved     savedValues
+	growing   growingFields
 
 	// See localfiles.go.
 	outdated        bool // the stages that were left have been withdrawn
@@ -96,10 +98,13 @@ func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *build
 
 func (b *builder) build(known recipes.Facts) (play *recipes.Play, err error) {
 	b.guarded(func() {
-		b.lookForCaches(func() { play, err = b.countReads(known) })
+		b.watchFields(func() {
+			b.lookForCaches(func() { play, err = b.countReads(known) })
+		})
 	})
 	if err == nil {
 		program.OutlineOf(play.Context()).Access = max(b.access.unseen, b.run.engine.BuildReads.Access())
+		b.saved.latest = play
 	}
 	return play, err
 }
@@ -108,7 +113,7 @@ func (b *builder) build(known recipes.Facts) (play *recipes.Play, err error) {
 func (b *builder) guarded(build func()) {
 	b.collected.intact = false
 	b.sideBuilt = true
-	b.collected.Build(build)
+	b.collected.Build(func() { b.saved.Build(build) })
 }
 
 // next returns the stages that can run with the facts that are available, and those
@@ -313,6 +318,9 @@ func (b *builder) learnResults() {
 
 // play builds the play until it needs no more facts that can be gathered now.
 func (b *builder) play(ctx context.Context) (*recipes.Play, error) {
+	if len(b.done) == 0 {
+		b.saved.Forget()
+	}
 	for round := 0; ; round++ {
 		play, err := b.continuation(ctx)
 		if err == nil && b.observed.due {
@@ -333,6 +341,7 @@ func (b *builder) play(ctx context.Context) (*recipes.Play, error) {
 		needs := b.obtainable(play)
 		switch {
 		case len(needs) == 0:
+			b.keepSavedValues(play)
 			return play, b.missing(play)
 		case round == maxRounds:
 			return nil, fmt.Errorf("after %d rounds: %w", maxRounds, &recipes.NeedsError{Needs: needs})

@@ -43,6 +43,7 @@ func (b *builder) continuation(ctx context.Context) (*recipes.Play, error) {
 		return first.play, err
 	}
 	b.collected.Keep()
+	b.keepSavedValues(first.play)
 	mayRepeat := !stepid.SameShape(first.now, first.then)
 	end := time.Now().Add(cmp.Or(b.run.engine.Timing.Rebuilds, maxTrialTime))
 	var trials []stepid.Trial     // they call the functions of After with made-up results, so their plays never run

@@ -122,7 +122,9 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 	}
 	b.endPauses()
 	b.dropAwaiting()
+	b.restoreSavedValues(b.buildWhole)
 	b.restoreAtEnd()
+	b.restoreSavedValues(func() {}) // another build would reset the results again
 	b.noteWriteBacks(math.MaxInt)
 	err = b.writeBacks.refuse(cmp.Or(err, b.errAtEnd, b.lostWork()))
 	b.saveDoubtfulRestores()

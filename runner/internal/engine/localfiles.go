@@ -32,6 +32,9 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	if c.run.fleet.Check() {
 		return false, nil
 	}
+	if len(c.changes) > 0 {
+		c.saved.NoteChange()
+	}
 	if c.uncompared != nil {
 		c.noteUncompared(c.stepsRun())
 	}

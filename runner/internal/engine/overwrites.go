@@ -42,9 +42,9 @@ func (b *builder) observeWrites(ctx context.Context, play *recipes.Play) (*recip
 // writtenFiles has the sizes of the files that a stage has written, by path.
 type writtenFiles map[string]int64
 
-// findWritten returns nil unless a build may overwrite them.
+// findWritten returns nil unless a recipe may be built again.
 func (c *comparison) findWritten() writtenFiles {
-	if len(c.changes) == 0 || !program.OutlineOf(c.last.Context()).Overwrites() {
+	if len(c.changes) == 0 || !slices.ContainsFunc(c.done, inGo) {
 		return nil
 	}
 	var roots []string
@@ -69,7 +69,7 @@ func (c *comparison) checkWritten() error {
 			lost = append(lost, path)
 		}
 	}
-	if len(lost) == 0 {
+	if len(lost) == 0 || !c.mayOverwrite() {
 		return nil
 	}
 	slices.Sort(lost)
@@ -80,6 +80,17 @@ func (c *comparison) checkWritten() error {
 	}
 	c.run.events.Warn(warning.LocalFile.Labelf(problem, lost[0], stage))
 	return nil
+}
+
+// mayOverwrite reports false if a build is seen to change no file, so that another program must have done that.
+func (c *comparison) mayOverwrite() bool {
+	if program.OutlineOf(c.last.Context()).Overwrites() {
+		return true
+	}
+	c.collected.compared = true
+	calls, known := c.recordBuild()
+	c.collected.Revert()
+	return !known || slices.ContainsFunc(calls, func(call fileaccess.Call) bool { return !call.OnlyReads() })
 }
 
 // mayMiss reports whether the later stages of a play may have used some files of this machine.

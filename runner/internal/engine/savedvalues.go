@@ -1,0 +1,94 @@
+package engine
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/localuse"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/engine/buildwrites"
+)
+
+// A recipe may draw a value in Build, save it in a local file, and send it to its hosts.
+//
+// Invariant: at the start of each stage and at the end of the run, such a file has the value that the hosts get.
+// If the guard cannot restore it, or finds no file although the source writes one, the run warns.
+
+// savedValues is what a run knows of those files.
+type savedValues struct {
+	buildwrites.Guard
+	running, latest *recipes.Play // of the whole builds; may be nil
+	warned          bool
+}
+
+const saveHint = "Build runs several times, so write the file in a task on recipes.ControlNode, or use Play.Password"
+
+// keepSavedValues follows the build that is to run.
+func (b *builder) keepSavedValues(play *recipes.Play) {
+	s := &b.saved
+	if play != s.latest || play == s.running {
+		return
+	}
+	s.Pin(func(word string) bool {
+		const shortestValue = 6
+		now := program.OutlineOf(play.Context()).Between(0, len(play.Stages))
+		return len(word) >= shortestValue && hasText(b.stepsThatRan(), word) && !hasText(now, word)
+	})
+	s.running = play
+	s.Keep(func() []string { return localPaths(play) })
+}
+
+// stepsThatRan includes those that functions of After have added.
+func (b *builder) stepsThatRan() []stepid.Step {
+	all := b.past.steps()
+	for _, fn := range b.collected.called {
+		all = append(all, fn.Added()...)
+	}
+	return all
+}
+
+func hasText(steps []stepid.Step, part string) bool {
+	return slices.ContainsFunc(steps, func(s stepid.Step) bool {
+		return slices.ContainsFunc(s.Texts, func(text string) bool { return strings.Contains(text, part) })
+	})
+}
+
+// localPaths returns the working directory, and the paths of a play's work for the control node.
+func localPaths(play *recipes.Play) []string {
+	paths := []string{"."}
+	for stage := range play.Stages {
+		for _, local := range program.OutlineOf(play.Context()).LocalTasks(stage) {
+			paths = append(paths, localuse.Paths(local.Task)...)
+		}
+	}
+	return paths
+}
+
+// restoreSavedValues follows builds that do not run. See [buildwrites.Guard.Restore] for buildAgain.
+func (b *builder) restoreSavedValues(buildAgain func()) {
+	for _, path := range b.saved.Restore(buildAgain) {
+		b.run.events.Warn(warning.LocalFile.Labelf("another Build has overwritten %s, so hosts may have other values than that file; %s", path, saveHint))
+	}
+	if !b.saved.warned && b.mayHaveLostValue() {
+		b.saved.warned = true
+		b.run.events.Warn(warning.LocalFile.Labelf("Build writes a file, and has a time or a random value, so hosts may have other values than that file; %s", saveHint))
+	}
+}
+
+// mayHaveLostValue reports whether a build may have overwritten a file where the guard does not look.
+func (b *builder) mayHaveLostValue() bool {
+	s := &b.saved
+	other := s.latest
+	if other == s.running && b.paused.sample != nil {
+		other = b.paused.sample.Play
+	}
+	if !s.FoundNothing() || other == nil || other == s.running || !program.OutlineOf(s.running.Context()).Overwrites() {
+		return false
+	}
+	then := program.OutlineOf(s.running.Context()).Between(0, len(s.running.Stages))
+	now := program.OutlineOf(other.Context()).Between(0, len(other.Stages))
+	return !stepid.Same(then, now) && stepid.SameShape(then, now)
+}
