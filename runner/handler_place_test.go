@@ -38,14 +38,20 @@ func (s service) install(h *recipes.Host) {
 	h.Task(s.l.word("a", "unit", s.unit)).Notify(s.restart(h))
 }
 
+func (s service) rollingRestart(h *recipes.Host) *recipes.Handler {
+	restart := s.restart(h)
+	restart.Rolling = &recipes.Rolling{
+		Name:   "web",
+		Before: []tasks.Task{command.Run{Name: "drain", Script: s.step("drain", "true")}},
+		After:  []tasks.Task{command.Run{Name: "undrain", Script: s.step("undrain", "true")}},
+	}
+	return restart
+}
+
 func (s service) configure(h *recipes.Host) {
 	restart := s.restart(h)
 	if s.shape == "rolling" {
-		restart.Rolling = &recipes.Rolling{
-			Name:   "web",
-			Before: []tasks.Task{command.Run{Name: "drain", Script: s.step("drain", "true")}},
-			After:  []tasks.Task{command.Run{Name: "undrain", Script: s.step("undrain", "true")}},
-		}
+		restart = s.rollingRestart(h)
 	}
 	conf := h.Task(s.l.word("a", "conf", s.conf)).Notify(restart)
 	h.Task(command.Run{Name: "migrate", Script: s.step("migrate", "true")}).IfChanged(conf)
@@ -203,5 +209,63 @@ func TestPendingHandlerStaysInAnUpdateWithoutOtherSteps(t *testing.T) {
 	_, err = l.apply(t.Context(), runner.Options{}, site)
 	if got := l.read("a", "log"); err != nil || got != "prepare\nrestart\n" {
 		t.Errorf("the log is %q; error: %v", got, err)
+	}
+}
+
+func TestPendingHandlerStaysInItsRollingUpdateWhateverItsCause(t *testing.T) {
+	t.Parallel()
+	const all = "drain\nrestart\nundrain\n"
+	for name, c := range map[string]struct{ want, warning string }{
+		"gone":                    {want: all},
+		"in After":                {want: all},
+		"after a result":          {want: all},
+		"in a stage that is gone": {warning: "handler restart stays pending"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			l := newLab(t, "a")
+			l.write("a", "unit", "1\n")
+			s, isFirst := service{l, "1", "good", "rolling"}, true
+			configure := func(h *recipes.Host) {
+				restart := s.rollingRestart(h)
+				switch {
+				case name == "in After":
+					h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error {
+						h.Task(l.word("a", "conf", "good")).Notify(restart)
+						return nil
+					})
+				case name != "gone" || isFirst:
+					h.Task(l.word("a", "conf", "good")).Notify(restart)
+				}
+			}
+			site := recipe(func(p *recipes.Play) error {
+				var version recipes.Step
+				ask := func(h *recipes.Host) { version = h.Task(command.Read{Name: "version", Script: "echo 1"}) }
+				p.Stage("install", p.Inventory.Hosts(), asRole(s.install), asRole(ask))
+				if name == "after a result" || c.want == "" {
+					_, known := p.Result(version)
+					if !known || c.want == "" && !isFirst {
+						return nil
+					}
+				}
+				p.Stage("configure", p.Inventory.Hosts(), asRole(configure), asRole(func(h *recipes.Host) {
+					h.Do(command.Run{Name: "test", Script: "! " + sh.Cmd("grep", "-qsx", "test", l.path("a", "broken"))})
+				}))
+				return nil
+			})
+			l.write("a", "broken", "test\n")
+			_, err := l.apply(t.Context(), runner.Options{}, site)
+			if err == nil {
+				t.Fatal("the first run has succeeded")
+			}
+			isFirst = false
+			l.write("a", "broken", "")
+			l.write("a", "log", "")
+			result, err := l.client(runner.Options{}).Apply(t.Context(), site)
+			warnings := strings.Join(result.Warnings, "\n")
+			if got := l.read("a", "log"); err != nil || got != c.want || !strings.Contains(warnings, c.warning) || c.warning == "" && warnings != "" {
+				t.Errorf("the log is %q, want %q; warnings: %q; error: %v", got, c.want, warnings, err)
+			}
+		})
 	}
 }

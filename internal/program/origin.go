@@ -17,6 +17,8 @@ type Origin struct {
 	Time   time.Time `json:"time"`             // on the control node
 	Task   string    `json:"task,omitempty"`   // without secrets
 	Source string    `json:"source,omitempty"` // of the task, as FILE:LINE
+
+	Rolling bool `json:"rolling,omitempty"` // the task's stage runs the handler in a rolling update
 }
 
 const (

@@ -88,6 +88,7 @@ func (it *item) markersToWrite() []program.Marker {
 		if o := &markers[i].Origin; o.Task == "" {
 			o.Task = it.originTitle()
 			o.Source = it.step.Caller.String()
+			o.Rolling = it.owner.rollsHandler(it.stage, markers[i].Name)
 		}
 	}
 	return it.host.handlers.toWrite(markers)

@@ -81,6 +81,7 @@ func (f *Fleet) WarnOfLeftovers() {
 		if h.hasFlow() && h.Failed() { // its flow may have ended before it could claim them
 			continue
 		}
+		h.warnOfMissedUpdates()
 		for _, name := range h.handlers.leftover.files {
 			at := file{h.handlers.leftover.dir, name}
 			if known[at] {

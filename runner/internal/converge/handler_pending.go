@@ -218,9 +218,10 @@ func (p *pendingHandlers) toWrite(markers []program.Marker) []program.Marker {
 	markers = slices.Clone(markers)
 	for i, m := range markers {
 		m.Origin = program.Origin{
-			Time:   time.Now().UTC().Truncate(time.Second),
-			Task:   p.events.Mask.Text(m.Origin.Task),
-			Source: reporttext.Source(m.Origin.Source),
+			Time:    time.Now().UTC().Truncate(time.Second),
+			Task:    p.events.Mask.Text(m.Origin.Task),
+			Source:  reporttext.Source(m.Origin.Source),
+			Rolling: m.Origin.Rolling,
 		}
 		markers[i] = p.withNotes(m)
 	}

@@ -2,9 +2,11 @@ package converge
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -35,8 +37,17 @@ func (it *item) waitsForCause() bool {
 func (it *item) hasBetterPlace(origin program.Origin) bool {
 	all, name := it.host.workInOrder(), it.marker().Name
 	own := slices.Index(all, it)
+	if own < 0 {
+		return false
+	}
+	if origin.Rolling && it.precedesItsUpdate(all[own:]) {
+		return true
+	}
 	cause := slices.IndexFunc(all, func(other *item) bool { return other.notifies(name) && other.originTitle() == origin.Task })
-	if own < 0 || cause <= own {
+	if cause < 0 { // its title may hold a version
+		cause = slices.IndexFunc(all, func(other *item) bool { return other.notifies(name) && other.originSource() == origin.Source })
+	}
+	if cause <= own {
 		return false
 	}
 	distance := slices.IndexFunc(all[cause:], func(other *item) bool { return other.handles(name) && !other.lazy && !other.dynamic })
@@ -54,6 +65,25 @@ func (it *item) hasBetterPlace(origin program.Origin) bool {
 		return false
 	}
 	return place.rolls || slices.ContainsFunc(beforePlace, isUrgent)
+}
+
+// precedesItsUpdate reports whether a later place of the handler is a rolling update that has yet to begin on the
+// host. If the play still waits for a result, that place may be missing.
+func (it *item) precedesItsUpdate(later []*item) bool {
+	h, name := it.host, it.marker().Name
+	i := slices.IndexFunc(later, func(other *item) bool { return other.rolls && other.handles(name) })
+	if i >= 0 {
+		return later[i].awaitsItsTurn()
+	}
+	isUpdate := func(r program.Record) bool { return strings.HasPrefix(r.Name, program.UpdatePrefix) }
+	return h.fleet.keepsResults && !slices.ContainsFunc(byName(h.handlers.found), isUpdate)
+}
+
+// rollsHandler reports whether a stage runs a handler in a rolling update.
+func (h *Host) rollsHandler(stage, handler string) bool {
+	return slices.ContainsFunc(h.parts, func(p *Part) bool {
+		return p.Stage == stage && p.steps.Batches != nil && slices.ContainsFunc(p.work, func(it *item) bool { return it.handles(handler) })
+	})
 }
 
 // workInOrder returns the work of all stages.
@@ -116,6 +146,16 @@ func (h *Host) warnOfPostponed() {
 	}
 }
 
+// warnOfMissedUpdates follows a run whose play has never got the rolling update that a handler has waited for.
+func (h *Host) warnOfMissedUpdates() {
+	for _, r := range byName(h.handlers.unclaimed) {
+		if r.Origin.Rolling && !h.Failed() && !h.fleet.cfg.Check && h.hasPostponed(r.Name) {
+			h.events.WarnOf(h.Name, warning.LeftoverHandler.Labelf("%s: handler %s stays pending, since this run has not reached its rolling update; "+
+				"if a result has left that stage out, make the recipe add it in every run", h.Name, r.Name))
+		}
+	}
+}
+
 func (it *item) handles(handler string) bool {
 	return it.marker() != nil && it.marker().Name == handler
 }
@@ -128,3 +168,6 @@ func (it *item) notifies(handler string) bool {
 func (it *item) originTitle() string {
 	return it.host.handlers.hide(report.Event{Task: it.step.Title, Type: it.eventType()}.Title())
 }
+
+// originSource is like originTitle, for its line.
+func (it *item) originSource() string { return reporttext.Source(it.step.Caller.String()) }
