@@ -269,3 +269,53 @@ func TestPendingHandlerStaysInItsRollingUpdateWhateverItsCause(t *testing.T) {
 		})
 	}
 }
+
+// The second stage breaks the service, and the next run has the correction.
+func TestFirstOfTwoEqualUpdatesLeavesABrokenHostDrained(t *testing.T) {
+	t.Parallel()
+	for _, shape := range []string{"one handler", "two handlers", "whole stages"} {
+		for _, way := range []string{"apply", "plan"} {
+			t.Run(shape+"/"+way, func(t *testing.T) {
+				t.Parallel()
+				l := newLab(t, "a")
+				l.write("a", "unit", "1\n")
+				site := func(conf string) recipe {
+					s := service{l, "1", conf, shape}
+					stage := func(handler string, work tasks.Task) recipes.Role {
+						return asRole(func(h *recipes.Host) {
+							restart := s.rollingRestart(h)
+							restart.Rolling.Gate = []tasks.Task{command.Run{Name: "gate", Script: "! " + sh.Cmd("grep", "-qs", "bad", l.path("a", "conf"))}}
+							switch shape {
+							case "two handlers":
+								restart.Name = handler
+							case "whole stages":
+								h.RollingUpdate(restart.Rolling)
+								restart.Rolling = nil
+							}
+							h.Task(work).Notify(restart)
+						})
+					}
+					return func(p *recipes.Play) error {
+						p.Stage("install", p.Inventory.Hosts(), stage("reload", l.word("a", "unit", "1")))
+						p.Stage("configure", p.Inventory.Hosts(), stage("restart", l.word("a", "conf", conf)))
+						return nil
+					}
+				}
+				_, err := l.apply(t.Context(), runner.Options{}, site("bad"))
+				if err == nil {
+					t.Fatal("the first run has succeeded")
+				}
+				l.write("a", "log", "")
+				if way == "plan" {
+					err = l.applyPlan(l.planned(site("good")), site("good"))
+				} else {
+					_, err = l.apply(t.Context(), runner.Options{}, site("good"))
+				}
+				if got := l.read("a", "log"); err != nil || got != "drain\nrestart\nundrain\n" {
+					t.Errorf("the log is %q; error: %v", got, err)
+				}
+				l.expectNothingPending()
+			})
+		}
+	}
+}

@@ -18,7 +18,8 @@ type Origin struct {
 	Task   string    `json:"task,omitempty"`   // without secrets
 	Source string    `json:"source,omitempty"` // of the task, as FILE:LINE
 
-	Rolling bool `json:"rolling,omitempty"` // the task's stage runs the handler in a rolling update
+	Stage   string `json:"stage,omitempty"`   // of the task, without secrets; empty for a playbook
+	Rolling bool   `json:"rolling,omitempty"` // that stage runs the handler in a rolling update
 }
 
 const (
@@ -32,7 +33,7 @@ type storedOrigin struct {
 }
 
 func (o Origin) shortened() Origin {
-	for _, text := range []*string{&o.Task, &o.Source} {
+	for _, text := range []*string{&o.Task, &o.Source, &o.Stage} {
 		if runes := []rune(*text); len(runes) > maxOriginText {
 			*text = string(runes[:maxOriginText-1]) + "…"
 		}

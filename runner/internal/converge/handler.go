@@ -88,6 +88,7 @@ func (it *item) markersToWrite() []program.Marker {
 		if o := &markers[i].Origin; o.Task == "" {
 			o.Task = it.originTitle()
 			o.Source = it.step.Caller.String()
+			o.Stage = it.host.handlers.hide(it.stage)
 			o.Rolling = it.owner.rollsHandler(it.stage, markers[i].Name)
 		}
 	}

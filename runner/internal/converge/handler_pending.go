@@ -221,6 +221,7 @@ func (p *pendingHandlers) toWrite(markers []program.Marker) []program.Marker {
 			Time:    time.Now().UTC().Truncate(time.Second),
 			Task:    p.events.Mask.Text(m.Origin.Task),
 			Source:  reporttext.Source(m.Origin.Source),
+			Stage:   p.events.Mask.Text(m.Origin.Stage),
 			Rolling: m.Origin.Rolling,
 		}
 		markers[i] = p.withNotes(m)

@@ -20,7 +20,7 @@ import (
 // waitsForCause reports whether the item is such a place.
 func (it *item) waitsForCause() bool {
 	m := it.marker()
-	if m == nil || it.silent() || it.rolls || it.dynamic || it.independent || it.step.Caller.InHrun() {
+	if m == nil || it.silent() || it.dynamic || it.independent || it.step.Caller.InHrun() {
 		return false
 	}
 	left := it.leftBehind()
@@ -40,7 +40,7 @@ func (it *item) hasBetterPlace(origin program.Origin) bool {
 	if own < 0 {
 		return false
 	}
-	if origin.Rolling && it.precedesItsUpdate(all[own:]) {
+	if origin.Rolling && !it.rolls && it.precedesItsUpdate(all[own:]) {
 		return true
 	}
 	cause := slices.IndexFunc(all, func(other *item) bool { return other.notifies(name) && other.originTitle() == origin.Task })
@@ -55,6 +55,9 @@ func (it *item) hasBetterPlace(origin program.Origin) bool {
 		return false
 	}
 	place := all[cause+distance]
+	if it.rolls && !place.rolls {
+		return false
+	}
 	if place.awaitsItsTurn() {
 		return true
 	}
@@ -64,7 +67,7 @@ func (it *item) hasBetterPlace(origin program.Origin) bool {
 	if slices.ContainsFunc(beforeCause, mayNeedService) {
 		return false
 	}
-	return place.rolls || slices.ContainsFunc(beforePlace, isUrgent)
+	return place.rolls && !it.rolls || slices.ContainsFunc(beforePlace, isUrgent)
 }
 
 // precedesItsUpdate reports whether a later place of the handler is a rolling update that has yet to begin on the

@@ -21,6 +21,8 @@ type Update struct {
 	Changes bool // the work itself differs
 	Rank    int  // lower goes first
 
+	OfLaterStage bool `json:",omitempty"` // it is resumed without work, and a later stage has begun it
+
 	host   *Host
 	part   *Part
 	known  []*item // the leading work that could be probed
@@ -71,20 +73,25 @@ func (u *Update) probe(ctx context.Context) error {
 	}
 	u.Changes = !complete || differ(u.known)
 	u.Resumed = differ(p.marker)
+	u.OfLaterStage = u.Resumed && !u.Changes && p.belongsToLaterStage()
 	if !u.due() {
-		for _, inSync := range planAll(u.known) {
-			inSync.report(report.OK)
-		}
-		for _, it := range u.passed {
-			if it.step.Kind == program.After {
-				it.take()
-			} else {
-				it.reported = true
-			}
-		}
+		u.reportInSync()
 		reportAll(p.marker, report.OK, nil)
 	}
 	return nil
+}
+
+func (u *Update) reportInSync() {
+	for _, inSync := range planAll(u.known) {
+		inSync.report(report.OK)
+	}
+	for _, it := range u.passed {
+		if it.step.Kind == program.After {
+			it.take()
+		} else {
+			it.reported = true
+		}
+	}
 }
 
 // collect adds the leading tasks that can be probed now to the known ones, and reports
@@ -330,6 +337,9 @@ func (u *Update) check(ctx context.Context) {
 		return
 	case mayServe:
 		reportAll(p.marker, report.Waiting, errIfServing)
+		return
+	case u.OfLaterStage:
+		reportAll(slices.Concat(p.after, p.marker), report.Waiting, errIfOthersWork)
 		return
 	case drains && !p.housekeeping(): // After undoes Before, which has not run
 		reportAll(p.after, report.Waiting, errAfterWork)

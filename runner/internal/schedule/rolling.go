@@ -12,6 +12,11 @@ import (
 // because a new cluster needs all its nodes. The others follow in batches.
 func (st *stage) roll(ctx context.Context, seg segment, hosts []*converge.Host) {
 	updates, idle, serving := st.rank(ctx, seg, hosts)
+	due := slices.Concat(idle, serving)
+	if !slices.ContainsFunc(due, func(h *converge.Host) bool { return !updates[h].OfLaterStage }) {
+		st.each(1, due, func(h *converge.Host) { updates[h].Postpone(ctx) })
+		return
+	}
 	if st.stopped() {
 		st.holdBack(ctx, seg, idle...)
 		idle = nil

@@ -1,0 +1,53 @@
+package converge
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/hrun-dev/hrun/runner/report"
+)
+
+// Several stages may have the same rolling update, which has only one marker. If a later one has left a host drained
+// and broken, the first would put it back into service, and fail at its gate before the correction.
+//
+// Invariant: a stage leaves such a host to the later one if it has no work for any host, and the host has none
+// in between.
+
+// belongsToLaterStage reports whether the stage that has begun the part's update comes later, and has work for the host.
+func (p *Part) belongsToLaterStage() bool {
+	if len(p.marker) == 0 || p.steps.Caller.InHrun() {
+		return false
+	}
+	h, name := p.Host, p.marker[0].marker().Name
+	origin := h.handlers.found[name].Origin
+	hasWork := false
+	for _, later := range h.parts[slices.Index(h.parts, p)+1:] {
+		isOrigin := later.Stage != p.Stage && h.handlers.hide(later.Stage) == origin.Stage
+		switch work := descendants(later.work); {
+		case later.withdrawn:
+		case isOrigin:
+			hasWork = hasWork || slices.ContainsFunc(work, func(it *item) bool { return !it.isIdle() || it.leftBehind() != nil })
+			if len(later.marker) > 0 && later.marker[0].handles(name) {
+				return hasWork
+			}
+		case slices.ContainsFunc(work, func(it *item) bool { return !it.isIdle() }):
+			return false
+		}
+	}
+	return false
+}
+
+// Postpone leaves the host as it is, for an update with OfLaterStage.
+func (u *Update) Postpone(ctx context.Context) {
+	due := u.confirm(ctx) // another worker may have ranked it
+	switch {
+	case due && u.OfLaterStage:
+		u.reportInSync()
+		reportAll(u.part.marker, report.Skipped, nil)
+	case due:
+		u.Apply(ctx)
+	}
+}
+
+var errIfOthersWork = errors.New("needed only if this stage has work for another host; otherwise the stage that has begun the update ends it")
