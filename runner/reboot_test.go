@@ -160,8 +160,8 @@ func TestRebootByAHandlerPaysNoOtherDebt(t *testing.T) {
 	stage := func() *recipes.Stage {
 		return m.stage("s", func(h *recipes.Host) {
 			boot := h.Handler("reboot", bootedInto{machine: m, Within: 5 * time.Minute})
-			tell := h.Handler("tell", action{Name: "told", Log: log})
 			unit := h.Handler("restart", action{Name: "restarted", Log: log, Since: bootedInto{}.Paid()})
+			tell := h.Handler("tell", action{Name: "told", Log: log})
 			h.DoThen(cell{Path: m.path("a", "x"), Want: "1"}, boot, tell, unit)
 		})
 	}
@@ -171,7 +171,7 @@ func TestRebootByAHandlerPaysNoOtherDebt(t *testing.T) {
 		}
 		m.boot("the-second", 1)
 	}))
-	if got := rec.results(); err != nil || got != "cell x=changed handler reboot=changed handler tell=changed handler restart=ok" {
+	if got := rec.results(); err != nil || got != "cell x=changed handler reboot=changed handler restart=ok handler tell=changed" {
 		t.Errorf("%v: %s", err, got)
 	}
 	if e := rec.find("handler reboot"); len(e.Steps) != 1 || e.Steps[0].Was != "owed" {

@@ -19,7 +19,9 @@ type Action interface {
 	// cannot tell. Two variables give the time of the change: $owed_boot is the
 	// boot ID, and $owed_at is the uptime in hundredths of a second, or "-"
 	// while the change is still in progress. An empty script means that the
-	// action is always needed.
+	// action is always needed. If the script uses those variables, the action
+	// also runs where the change may have taken effect later; see
+	// docs/operate/handlers.md.
 	//
 	// A type that embeds an action inherits this method. If its Do does more, it needs
 	// its own Paid; otherwise hrun warns, and skips all of Do when the embedded action is unnecessary.

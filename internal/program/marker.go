@@ -239,8 +239,15 @@ for hrun_debt in to-*; do if [ -e "$hrun_debt" ]; then echo "$hrun_debt"; fi; do
 
 // ListRecords is like [ListMarkers], but each name is followed by its notes, which start with a space,
 // and by its [Origin], which starts with a plus sign. Each [hostrecord.Restored] follows after an equals sign,
-// and each of its reports after a tilde.
-const ListRecords sh.Script = `cd "$hrun_state"/owed 2>/dev/null || exit 0
+// and each of its reports after a tilde. First come the paths of the markers that root and the login user have if the
+// shell is another account's, each after an exclamation mark.
+const ListRecords sh.Script = `hrun_home=${hrun_login-}
+case ${SUDO_USER-} in '' | [!A-Za-z_]* | *[!A-Za-z0-9._-]*) ;; *) eval "hrun_home=~$SUDO_USER" ;; esac
+for f in /var/lib/hrun/owed/to-* "$hrun_home"/.local/state/hrun/owed/to-*; do
+  case $f in *[!A-Za-z0-9%+@/._~-]*) continue ;; esac
+  [ ! -e "$f" ] || [ -O "$f" ] || [ "${f%/*}" -ef "$hrun_state"/owed ] || echo "!$f"
+done
+cd "$hrun_state"/owed 2>/dev/null || exit 0
 stat -c %d:%i . 2>/dev/null || pwd
 pwd
 for hrun_debt in to-*; do

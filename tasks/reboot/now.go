@@ -9,7 +9,8 @@ import (
 )
 
 // Now is a handler action for changes that require a reboot. Any reboot after
-// the change satisfies it.
+// the change satisfies it, unless the change also notifies an earlier handler
+// that runs a script, such as update-grub, and that has yet to run.
 //
 //	boot := h.Handler("reboot", reboot.Now{})
 //	h.DoThen(parameters, boot)

@@ -25,15 +25,15 @@ func (f *Fleet) reviewed() bool {
 }
 
 // approve refuses to overwrite an edit on request, and asks [Config.Planned], [Config.Consent] and
-// [Config.Approve] about the change, which was planned from seen.
+// [Config.Approve] about the change.
 // Clearing a handler that is no longer needed takes no approval.
-func (p plan) approve(seen string, next bool) (err error) {
+func (p plan) approve(next bool) (err error) {
 	h := p.item.host
 	err = p.refusalOfEdits()
 	if err != nil {
 		return err
 	}
-	obsoleteHandler := p.item.marker() != nil && seen == program.Satisfied
+	obsoleteHandler := p.item.marker() != nil && p.from == program.Satisfied
 	if !h.fleet.reviewed() || p.change.Empty() || p.item.silent() || obsoleteHandler {
 		return nil
 	}

@@ -24,7 +24,7 @@ func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err
 			break
 		}
 		l := b.newLink(p, seen, i)
-		err = p.approve(seen, i == 0)
+		err = p.approve(i == 0)
 		if err == nil {
 			err = h.session.Prepare(ctx, &l, p.item.progress)
 		}

@@ -22,6 +22,7 @@ type leftover struct {
 	origins map[string]program.Origin // by file
 
 	restored []hostrecord.Restored
+	ofOthers []string // the paths of other accounts' markers
 }
 
 // directory identifies a directory, also among several names of one machine.
@@ -30,10 +31,15 @@ type directory struct{ boot, inode string }
 // parseLeftover parses the output of [program.ListRecords].
 func parseLeftover(output string) leftover {
 	lines := strings.Split(strings.TrimSuffix(output, "\n"), "\n")
-	if len(lines) < 2 {
-		return leftover{}
+	var ofOthers []string
+	for len(lines) > 0 && strings.HasPrefix(lines[0], "!") {
+		ofOthers = append(ofOthers, lines[0][1:])
+		lines = lines[1:]
 	}
-	l := leftover{dir: directory{inode: lines[0]}, path: lines[1]}
+	if len(lines) < 2 {
+		return leftover{ofOthers: ofOthers}
+	}
+	l := leftover{dir: directory{inode: lines[0]}, path: lines[1], ofOthers: ofOthers}
 	file := ""
 	for _, line := range lines[2:] {
 		if note, ok := strings.CutPrefix(line, " "); ok {
@@ -82,6 +88,7 @@ func (f *Fleet) WarnOfLeftovers() {
 			continue
 		}
 		h.warnOfMissedUpdates()
+		h.warnOfOtherAccounts()
 		for _, name := range h.handlers.leftover.files {
 			at := file{h.handlers.leftover.dir, name}
 			if known[at] {

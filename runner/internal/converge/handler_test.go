@@ -92,7 +92,7 @@ func TestHandlerIsPendingFromBeforeAChangeUntilItHasRun(t *testing.T) {
 		run: func(w *world) {
 			w.stage()
 			want := program.WithNotes(marker("h"), []string{"a note"})
-			want.Origin = program.Origin{Time: w.began.UTC(), Task: "a"}
+			want.Origin = program.Origin{Time: w.began.UTC(), Task: "a", Stage: "main"}
 			w.expect("marker", fmt.Sprintf("%#v", w.machines["web1"].markers["h"]), fmt.Sprintf("%#v", want))
 		},
 		results: "a changed",

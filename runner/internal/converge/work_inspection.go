@@ -207,7 +207,7 @@ func (in inspection) resolve(ctx context.Context) error {
 func (f *finding) judge(p plan) {
 	switch {
 	case p.err != nil:
-	case f.item.marker() != nil && f.item.seen.Stdout == program.Satisfied:
+	case f.item.marker() != nil && f.item.seen.Stdout == program.Satisfied && p.from != program.Pending:
 		p = plan{item: f.item}
 	case !p.change.Empty():
 		p.err = fault.Different(f.item.step, p.change)

@@ -60,6 +60,9 @@ func (it *item) planTask() plan {
 }
 
 func (it *item) planFrom(output string) (p plan) {
+	if output == program.Satisfied && it.mayHaveStartedEarly() {
+		output = program.Pending
+	}
 	p.item = it
 	p.from = output
 	if it.waitsForCause() && output != program.NotPending {

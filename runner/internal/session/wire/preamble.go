@@ -113,10 +113,17 @@ func (o Options) StateDirectory() sh.Script {
 }
 
 // homeless gives a private directory to a user who cannot write to HOME, such as nobody. A directory
-// that has become read-only is kept, since it may have pending handlers.
+// that has become read-only is kept, since it may have pending handlers. So is a private one that has some, if
+// the user has got a home since.
 const homeless = `
-if [ "$hrun_state" != /var/lib/hrun ] && [ ! -w "$HOME" ] && [ ! -w "$hrun_state" ] && [ ! -O "$hrun_state" ]; then
+if [ "$hrun_state" = /var/lib/hrun ] || [ -O "$hrun_state" ]; then :
+elif [ ! -w "$HOME" ] && [ ! -w "$hrun_state" ]; then
 ` + privateState + `
+else
+  for _s in /var/tmp/hrun-state-*/owed/to-* /tmp/hrun-state-*/owed/to-* /dev/shm/hrun-state-*/owed/to-*; do
+    _s=${_s%/owed/*}
+    if [ -O "$_s" ] && [ "${_s##*/}" = "hrun-state-$(id -u)" ] && _own "$_s"; then hrun_state=$_s; break; fi
+  done
 fi`
 
 // privateState uses a directory outside the home. It is created before it is tested, since another

@@ -1,0 +1,86 @@
+package converge
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/systemd"
+)
+
+// A restart or a reboot is no longer needed if one has come since the change. But a change may only take effect through
+// an earlier handler, such as update-grub, or once systemd has read its unit files again.
+//
+// Invariant: a start that may have come before that step does not count.
+
+// mayHaveStartedEarly reports whether a handler has to run although its probe has printed [program.Satisfied].
+func (it *item) mayHaveStartedEarly() bool {
+	m := it.marker()
+	if m == nil || it.rebooted || it.step.Caller.InHrun() || !goesByTime(m.Action) {
+		return false
+	}
+	all := it.host.workInOrder()
+	earlier := slices.DeleteFunc(all[:max(0, slices.Index(all, it))], func(other *item) bool { return other.stage != it.stage })
+	_, reboots := m.Action.(tasks.Rebooter)
+	wasInterrupted := it.leftBehind() != nil && !reboots // an interrupted reboot must not be repeated
+	for _, cause := range earlier {
+		if !cause.notifies(m.Name) {
+			continue
+		}
+		if wasInterrupted && cause.leavesUnitsUnread() {
+			return true
+		}
+		for _, other := range cause.notify {
+			completesChange := func(place *item) bool { return place.runsScriptOf(other) && (wasInterrupted || place.hasRunOrIsDue()) }
+			if slices.ContainsFunc(earlier, completesChange) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// goesByTime is false for an action that tests the host's state, and so can tell for itself.
+func goesByTime(a tasks.Action) bool {
+	paid := string(a.Paid())
+	return strings.Contains(paid, "owed_at") || strings.Contains(paid, "owed_boot")
+}
+
+// runsScriptOf reports whether the item is a place of a handler that may do anything. A daemon-reload is left out,
+// since the tasks that start a unit do that first.
+func (it *item) runsScriptOf(m program.Marker) bool {
+	_, reboots := m.Action.(tasks.Rebooter)
+	if m.IsUpdate() || m.IsCondition() || reboots || isDaemonReload(m) || m.Action.Paid() != "" {
+		return false
+	}
+	inYAML := it.step.Flow != nil && it.step.Title == m.String()
+	return inYAML || it.handles(m.Name) && !it.step.Caller.InHrun()
+}
+
+func isDaemonReload(m program.Marker) bool {
+	_, is := m.Action.(systemd.DaemonReload)
+	return is
+}
+
+// hasRunOrIsDue takes a handler in YAML for one that has run.
+func (it *item) hasRunOrIsDue() bool {
+	if it.marker() == nil || it.result.Changed {
+		return true
+	}
+	return !it.reported && it.probed() && it.host.markers.output(it) == program.Pending
+}
+
+// leavesUnitsUnread reports whether the task may change a unit file without a daemon-reload.
+func (it *item) leavesUnitsUnread() bool {
+	switch it.task.(type) {
+	case systemd.UnitFile, systemd.DropIn, systemd.Timer:
+		return false
+	}
+	isUnitFile := func(r effect.Resource) bool {
+		return (r.Kind == effect.Path || r.Kind == effect.Tree) && strings.Contains(path.Clean(r.Name)+"/", "/systemd/system/")
+	}
+	return slices.ContainsFunc(it.notify, isDaemonReload) || slices.ContainsFunc(it.effects("").Alters, isUnitFile)
+}

@@ -1,0 +1,33 @@
+package converge
+
+import (
+	"path"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/runner/report"
+)
+
+// Each account has its own markers. So if a handler fails for the login user, a run with become finds nothing to do.
+//
+// Invariant: a run says so if root or the login user has a marker of one of its handlers, and it uses another account.
+
+// warnOfOtherAccounts follows all stages. A check also reports those handlers as not checked.
+func (h *Host) warnOfOtherAccounts() {
+	if len(h.handlers.listed) > 1 { // its flows complete the markers of each account
+		return
+	}
+	own := h.Markers()
+	for _, file := range h.handlers.leftover.ofOthers {
+		i := slices.IndexFunc(own, func(m program.Marker) bool { return m.File() == path.Base(file) })
+		if i < 0 {
+			continue
+		}
+		h.events.WarnOf(h.Name, warning.LeftoverHandler.Labelf("%s: %s is pending from a run in another account, so this one does not complete it; "+
+			"apply the recipe in that account, or do the work by hand and remove %s", h.Name, report.Event{Task: own[i].String()}.Title(), file))
+		if h.fleet.cfg.Check {
+			reportLeftover(h, own[i])
+		}
+	}
+}
