@@ -110,6 +110,14 @@ func TestStartWithAnUnreadUnitFileDoesNotCount(t *testing.T) {
 		}
 		_, err = l.apply(t.Context(), runner.Options{}, site("true"))
 		l.expectLog(want, err)
+
+		l.remove("a", name)
+		_, err = l.apply(t.Context(), runner.Options{}, site("true"))
+		l.expectLog(want, err) // a new unit needs no restart
+
+		l.write("a", name, "old")
+		_, err = l.apply(t.Context(), runner.Options{}, site("true"))
+		l.expectLog(want+want, err)
 	}
 }
 

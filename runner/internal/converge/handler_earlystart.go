@@ -30,7 +30,7 @@ func (it *item) mayHaveStartedEarly() bool {
 		if !cause.notifies(m.Name) {
 			continue
 		}
-		if wasInterrupted && cause.leavesUnitsUnread() {
+		if !reboots && cause.leavesUnitsUnread(wasInterrupted) {
 			return true
 		}
 		for _, other := range cause.notify {
@@ -73,14 +73,21 @@ func (it *item) hasRunOrIsDue() bool {
 	return !it.reported && it.probed() && it.host.markers.output(it) == program.Pending
 }
 
-// leavesUnitsUnread reports whether the task may change a unit file without a daemon-reload.
-func (it *item) leavesUnitsUnread() bool {
+// leavesUnitsUnread reports whether the task may have changed a unit without a daemon-reload, in this run or perhaps
+// an earlier one. A new unit has no old definition to start with.
+func (it *item) leavesUnitsUnread(orEarlier bool) bool {
 	switch it.task.(type) {
 	case systemd.UnitFile, systemd.DropIn, systemd.Timer:
 		return false
 	}
-	isUnitFile := func(r effect.Resource) bool {
-		return (r.Kind == effect.Path || r.Kind == effect.Tree) && strings.Contains(path.Clean(r.Name)+"/", "/systemd/system/")
+	if !orEarlier && !it.result.Changed {
+		return false
 	}
-	return slices.ContainsFunc(it.notify, isDaemonReload) || slices.ContainsFunc(it.effects("").Alters, isUnitFile)
+	isNew := it.created && !orEarlier
+	altersUnit := func(r effect.Resource) bool {
+		_, name, found := strings.Cut(path.Clean(r.Name)+"/", "/systemd/system/")
+		isDropIn := strings.Contains(name, ".d/")
+		return found && (r.Kind == effect.Path || r.Kind == effect.Tree) && (isDropIn || !isNew)
+	}
+	return !isNew && slices.ContainsFunc(it.notify, isDaemonReload) || slices.ContainsFunc(it.effects("").Alters, altersUnit)
 }

@@ -101,6 +101,7 @@ func (p plan) report(r report.Result) {
 	h.fleet.readings.add(p)
 	if r == report.Changed {
 		h.fleet.restored.noteChanged(it)
+		it.created = len(p.change.Steps) > 0 && p.change.Steps[0].Operation() == tasks.Create
 	}
 	failed := r == report.Failed || r == report.Rescued
 	if !failed && (it.silent() || it.frames() || it.step.Kind == program.Barrier) {
@@ -267,6 +268,9 @@ func explain(h *Host, e *report.Event) {
 	e.Hint = h.events.Hint(e.Err)
 	if c := h.inventory.Connection; e.Hint == "" && !c.Become.Enabled && cmp.Or(c.Container.User, c.User) != "root" {
 		e.Hint = fault.LoginUserHint(e.Err, h.events.Audience)
+		if e.Hint != "" && e.Type == report.TypeHandler && !h.hasFlow() {
+			e.Hint += `; this handler stays pending for the login user, so complete it with recipes.As("root", ACTION)`
+		}
 	}
 	if script, ok := errors.AsType[*fault.ScriptError](e.Err); ok {
 		e.Stdout, e.Stderr = script.Stdout, script.Stderr

@@ -82,6 +82,7 @@ type item struct {
 	verdict
 	enteredRescue bool // the body of its block has failed
 	restored      bool // it has its verdict from an earlier worker
+	created       bool // its change has made something that did not exist
 }
 
 // scope is what an item inherits from the work around it.
