@@ -98,6 +98,7 @@ func (f Filter) trim(p *Play) {
 	builds := f.untaggedBuilds(p)
 	branches := p.branches()
 	p.keepUnfiltered()
+	p.keepOmitted()
 	for _, n := range p.Needs() {
 		incomplete[n.Host.Name] = true
 	}

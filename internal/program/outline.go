@@ -29,6 +29,8 @@ type Outline struct {
 
 	LocalTasks func(stage int) []LocalTask
 
+	Omitted func(host string) []*Step // that the filter has removed, as it does those tagged "never"
+
 	Targets func(stage int) []inventory.Host // those that its listed work may change, within the limit
 
 	ListsFiles func() bool // reports whether the source of its steps seems to read a directory, or a file that may list others
@@ -88,6 +90,7 @@ func OutlineOf(ctx context.Context) *Outline {
 			Callers:          map[Caller]bool{},
 			ListedAfter:      func(_, _ string) bool { return false },
 			Steps:            func(int) []stepid.Step { return nil },
+			Omitted:          func(string) []*Step { return nil },
 			Hides:            func() bool { return false },
 			HasUserCode:      func() bool { return false },
 			HasSource:        func() bool { return false },

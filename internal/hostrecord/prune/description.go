@@ -151,13 +151,12 @@ func (d *Description) Add(w Work, by Maker) {
 	if slices.ContainsFunc(e.Alters, func(r effect.Resource) bool { return r.Kind == effect.Undeclared }) {
 		d.addUndeclared(w.Task)
 	}
-	isCommand := slices.ContainsFunc(e.Alters, func(r effect.Resource) bool { return r.Kind == effect.Anything })
 	by.Varies = by.Varies || w.Unverified
 	isAboutFiles := !slices.ContainsFunc(e.Alters, func(r effect.Resource) bool {
 		return slices.Contains([]effect.Kind{effect.User, effect.Group, effect.Package, effect.PackageLists, effect.Unit}, r.Kind)
 	})
 	for _, r := range e.Alters {
-		if isCommand {
+		if isCommand(e) {
 			d.Need(r)
 			continue
 		}
@@ -165,6 +164,31 @@ func (d *Description) Add(w Work, by Maker) {
 		u.changed = u.changed || w.Changed
 		u.planned = u.planned || w.Differs
 		u.isOwn = u.isOwn || isAboutFiles && !w.Skipped
+	}
+}
+
+func isCommand(e effect.Effects) bool {
+	return slices.ContainsFunc(e.Alters, func(r effect.Resource) bool { return r.Kind == effect.Anything })
+}
+
+// LeaveOut keeps what a task declares that is not part of the run. It makes no claims, since the task may never
+// have run.
+func (d *Description) LeaveOut(task fmt.Stringer) {
+	e, ok := effectsOf(Work{Task: task})
+	if !ok {
+		d.Incomplete = true
+		return
+	}
+	for _, r := range slices.Concat(e.Reads, e.Alters) {
+		d.Need(r)
+	}
+	for _, r := range e.Alters {
+		switch {
+		case r.Kind == effect.Undeclared:
+			d.addUndeclared(task)
+		case r.Kind == effect.Tree && path.IsAbs(r.Name) && !isCommand(e):
+			d.MayManage(r.Name)
+		}
 	}
 }
 

@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hostrecord/prune"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
@@ -188,6 +190,9 @@ func withoutRepeats(found []Leftovers) (all []Leftovers) {
 type description struct {
 	work []*item            // of all its stages
 	of   *prune.Description // nil until it is needed
+
+	started map[*item]bool  // the flows that have described themselves
+	omitted []*program.Step // see [program.Outline.Omitted]
 }
 
 // get returns the description of h, and makes h an owner of claims. It returns nil if the run wants none.
@@ -200,7 +205,12 @@ func (d *description) get(h *Host) *prune.Description {
 
 // Description implements [prune.Describer].
 func (d *driver) Description() (_ *prune.Description, conditional bool) {
-	return d.host.description.get(d.host), d.flow.isConditional()
+	own := &d.host.description
+	of := own.get(d.host)
+	if of != nil {
+		set(&own.started, d.flow, true)
+	}
+	return of, d.flow.isConditional()
 }
 
 // Description implements [prune.Describer].
@@ -226,6 +236,9 @@ func (d *description) finish(h *Host, prunes bool) *prune.Description {
 		if it.step.Kind == program.After {
 			d.addBranch(it, prunes)
 		}
+		if it.step.Kind == program.Stream && (!d.started[it] || it.frames()) {
+			d.leaveOutFlow(h, it.step)
+		}
 		switch {
 		case it.step.Kind == program.Stream && isSkipped:
 			d.of.Doubt(prune.Interpreted)
@@ -233,11 +246,72 @@ func (d *description) finish(h *Host, prunes bool) *prune.Description {
 			d.of.LacksConditionalWork = true
 		case it.deferred():
 			d.of.Doubt(keyOf(it.step))
+			if !it.unknown && !it.surroundsUpdate() { // the apply builds one that only waits
+				d.leaveOutDeferred(it.step)
+			}
 		case it.step.Kind == program.Task && it.task != nil:
 			d.addTask(it)
 		}
 	}
+	for s := range program.Walk(d.omitted...) {
+		d.leaveOut(h, s)
+	}
 	return d.of
+}
+
+// leaveOut keeps the files of a step that the recipe has, but the run does not.
+func (d *description) leaveOut(h *Host, s *program.Step) {
+	switch {
+	case s.Kind == program.Stream:
+		d.leaveOutFlow(h, s)
+	case s.Kind == program.After && !s.Branch.Source.Idle:
+		d.of.LacksConditionalWork = true
+		d.of.AddBranch(prune.KeyOf(s.Branch.Code))
+	case s.Query != nil:
+		d.of.Doubt(keyOf(s))
+		d.leaveOutDeferred(s)
+	case s.Kind == program.Task && s.Task != nil:
+		d.of.Doubt(keyOf(s))
+		d.of.LeaveOut(s.Task)
+	}
+}
+
+// leaveOutDeferred doubts all paths, since only the built task has one. Those of the built-in recipes are checks,
+// except in two packages.
+func (d *description) leaveOutDeferred(s *program.Step) {
+	pkg := s.Caller.Package()
+	if !s.Caller.InHrun() || strings.HasSuffix(pkg, "/recipes/facts") || strings.HasSuffix(pkg, "/recipes/fetch") {
+		d.of.MayManage(effect.Wildcard)
+	}
+}
+
+// surroundsUpdate reports whether the item is in Before, After or Gate. Most runs leave those out.
+func (it *item) surroundsUpdate() bool {
+	return slices.ContainsFunc(it.host.parts, func(p *Part) bool { return slices.Contains(slices.Concat(p.before, p.after, p.gate), it) })
+}
+
+// describedFlow is the [program.Sharing] of flows that can name their paths without being run.
+type describedFlow interface {
+	LeaveOut(host string, step *program.Step, to *prune.Description)
+}
+
+// leaveOutFlow keeps the files of a flow that the host has not started.
+func (d *description) leaveOutFlow(h *Host, s *program.Step) {
+	if d.of.Incomplete { // it keeps all
+		return
+	}
+	flow, isKnown := s.Flow.Sharing.(describedFlow)
+	if isKnown {
+		err := fault.Protect(func() error {
+			flow.LeaveOut(h.Name, s, d.of)
+			return nil
+		})
+		isKnown = err == nil
+	}
+	if !isKnown {
+		d.of.Doubt(prune.Interpreted)
+		d.of.MayManage(effect.Wildcard)
+	}
 }
 
 // hidesWork reports whether the item is a branch that the run has not entered, or the flow of a rescue that waits.
@@ -279,6 +353,15 @@ func (d *description) addTask(it *item) {
 	key := keyOf(it.step)
 	d.of.Doubt(key)
 	d.of.Add(work, prune.Maker{Task: key, Varies: it.isConditional()})
+}
+
+// NoteOmitted takes [program.Outline.Omitted]. Call it before [Fleet.CloseBook].
+func (f *Fleet) NoteOmitted(steps func(host string) []*program.Step) {
+	for _, h := range f.Hosts() {
+		if len(h.description.work) > 0 && h.record.on {
+			h.description.omitted = steps(h.Name)
+		}
+	}
 }
 
 // CloseBook completes the descriptions of all hosts. Only for a run that prunes, it calls functions of After with

@@ -137,7 +137,7 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 	}
 	delete(b.facts, program.PastHost) // it covers secrets, and hosts keep a digest of the facts
 	b.forgetUnusedResults()
-	pruning, err := r.settleLeftovers(ctx, b.done, b.facts, b.last.Needs())
+	pruning, err := r.settleLeftovers(ctx, b.done, b.facts, b.last)
 	return slices.Concat(b.done, pruning), err
 }
 

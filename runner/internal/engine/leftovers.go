@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/config/roster"
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/hostrecord/prune"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/shipfact"
 	"github.com/hrun-dev/hrun/internal/text/printable"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -70,9 +71,9 @@ func extraParts(name string, n value.Node) (parts []string) {
 	return parts
 }
 
-// settleLeftovers follows the last stage of a play that was built with the facts, and still has some needs.
+// settleLeftovers follows the last stage of a play that was built with the facts, and may still have needs.
 // It returns the stages that it has added.
-func (r *run) settleLeftovers(ctx context.Context, done []*recipes.Stage, facts recipes.Facts, needs []recipes.Need) ([]*recipes.Stage, error) {
+func (r *run) settleLeftovers(ctx context.Context, done []*recipes.Stage, facts recipes.Facts, last *recipes.Play) ([]*recipes.Stage, error) {
 	l := r.engine.Leftovers
 	isReadOnly := !slices.ContainsFunc(done, func(s *recipes.Stage) bool { return !s.ReadOnly() })
 	if l == nil || isReadOnly || ctx.Err() != nil {
@@ -81,9 +82,12 @@ func (r *run) settleLeftovers(ctx context.Context, done []*recipes.Stage, facts 
 	hosts := l.roster()
 	factsKey := prune.KeyOf(fmt.Sprint(shipfact.Without(facts))) // a recipe may go by any
 	isPartial := l.Partial || r.scheduler.Err() != nil
+	if !isPartial {
+		r.fleet.NoteOmitted(program.OutlineOf(last.Context()).Omitted)
+	}
 	r.fleet.CloseBook(l.Review != nil, func(host string, d *prune.Description) {
 		d.Incomplete = d.Incomplete || isPartial
-		d.LacksStages = slices.ContainsFunc(needs, func(n recipes.Need) bool { return n.All })
+		d.LacksStages = slices.ContainsFunc(last.Needs(), func(n recipes.Need) bool { return n.All })
 		d.Variant = variant(hosts, host, factsKey)
 		d.Place = r.engine.HostRecord.Place
 		d.Sources = r.engine.HostRecord.Run.Sources
