@@ -65,10 +65,17 @@ type Outline struct {
 	// actions. It is nil until then.
 	BuiltHandlers []stepid.Step
 
+	// Of Ansible's facts: whether a module has got them for its template, and whether the recipe's own
+	// code has got a value that depends on them.
+	PassesFacts, ReadsFacts atomic.Bool
+
 	Setters []*Setter
 	Called  atomic.Int64 // the last [Calls.Order]
 	Answers sync.Map     // of the deferred tasks that a run has reached, for [stepid.Step.Made]
 }
+
+// AnsibleFacts is the name of the fact that holds all of Ansible's.
+const AnsibleFacts = "ansible_facts"
 
 // Undone is a task that has work to do in every run, because of the host's other tasks.
 type Undone struct {

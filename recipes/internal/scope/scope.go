@@ -22,7 +22,7 @@ import (
 )
 
 // FactName is the name of the fact that holds all of Ansible's.
-const FactName = "ansible_facts"
+const FactName = program.AnsibleFacts
 
 // shared is what the hosts of one play have in common.
 type shared struct {
@@ -142,8 +142,10 @@ func (s *Scope) Guess() {
 	s.host.AddError(program.ErrGuessed)
 }
 
-// Facts returns all of the host's facts, or nil if they have yet to be gathered.
+// Facts returns all of the host's facts, or nil if they have yet to be gathered. They are for a module, and
+// must not decide which work the recipe adds.
 func (s *Scope) Facts() (*jinja.Dict, error) {
+	s.outline().PassesFacts.Store(true)
 	printed, known := s.host.Fact(FactName, s.probe)
 	if !known {
 		s.Incomplete = true
@@ -152,8 +154,13 @@ func (s *Scope) Facts() (*jinja.Dict, error) {
 	return s.parse(printed)
 }
 
+func (s *Scope) outline() *program.Outline {
+	return program.OutlineOf(program.PlayOf(s.host).Context())
+}
+
 // gather implements [vars.Scope.Gather].
 func (s *Scope) gather(of *inventory.Host) (vars.State, error) {
+	s.outline().ReadsFacts.Store(true)
 	var printed string
 	var known bool
 	if of.Name == s.host.Name {

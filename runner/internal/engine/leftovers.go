@@ -71,6 +71,23 @@ func extraParts(name string, n value.Node) (parts []string) {
 	return parts
 }
 
+// decidingFacts returns those that may decide which tasks a play has. Ansible's facts include the time, but if
+// only calls of template have got them, they decide no more than the content of a file.
+func decidingFacts(facts recipes.Facts, o *program.Outline) recipes.Facts {
+	deciding := shipfact.Without(facts) // a copy
+	if !o.PassesFacts.Load() || o.ReadsFacts.Load() {
+		return deciding
+	}
+	for host, own := range deciding {
+		_, has := own[program.AnsibleFacts]
+		delete(own, program.AnsibleFacts)
+		if has && len(own) == 0 {
+			delete(deciding, host)
+		}
+	}
+	return deciding
+}
+
 // settleLeftovers follows the last stage of a play that was built with the facts, and may still have needs.
 // It returns the stages that it has added.
 func (r *run) settleLeftovers(ctx context.Context, done []*recipes.Stage, facts recipes.Facts, last *recipes.Play) ([]*recipes.Stage, error) {
@@ -80,10 +97,11 @@ func (r *run) settleLeftovers(ctx context.Context, done []*recipes.Stage, facts 
 		return nil, nil
 	}
 	hosts := l.roster()
-	factsKey := prune.KeyOf(fmt.Sprint(shipfact.Without(facts))) // a recipe may go by any
+	outline := program.OutlineOf(last.Context())
+	factsKey := prune.KeyOf(fmt.Sprint(decidingFacts(facts, outline)))
 	isPartial := l.Partial || r.scheduler.Err() != nil
 	if !isPartial {
-		r.fleet.NoteOmitted(program.OutlineOf(last.Context()).Omitted)
+		r.fleet.NoteOmitted(outline.Omitted)
 	}
 	r.fleet.CloseBook(l.Review != nil, func(host string, d *prune.Description) {
 		d.Incomplete = d.Incomplete || isPartial
