@@ -32,7 +32,8 @@ type Maker struct {
 	Task Key // as it is written
 
 	// Within has, for a task of a playbook, [Interpreted], the key of its play, that of the one call, and
-	// perhaps [Included].
+	// perhaps [Included]. For a task in Go with Varies, it has the key of its function of After, or 0; see
+	// [Description.AddBranch].
 	Within []Key
 
 	Role Key // see [RoleKey]; 0 outside roles

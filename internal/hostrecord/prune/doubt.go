@@ -57,7 +57,7 @@ func (d *Description) doubtOfTask(c claim) doubt {
 	case d.LacksStages || mayBeLeftOut && !d.named[c.Task]:
 		return doubt{reason: "its task may only have been left out", routine: true}
 	case c.Varies:
-		return doubt{reason: "its task may name other things in each run"}
+		return doubt{reason: "its task may name other things in each run", routine: d.hasFunctionOf(c)}
 	case d.LacksVariables && d.ran[c.Task]:
 		return doubt{reason: "the variables of its task may not have been loaded"}
 	case d.inDoubt(c):
@@ -70,6 +70,17 @@ func (d *Description) doubtOfTask(c claim) doubt {
 		return doubt{reason: d.undeclared + " does not declare its Effects, and so may manage it"}
 	}
 	return doubt{}
+}
+
+// hasFunctionOf reports whether a claim may be from a function of After that has not been edited since, and that
+// has only got another result. If the claim does not say which function that is, none may have been edited.
+func (d *Description) hasFunctionOf(c claim) bool {
+	functions := c.branches
+	if len(c.Within) > 0 && !c.isInterpreted() {
+		functions = c.Within
+	}
+	isGone := func(k Key) bool { return !slices.Contains(d.branches, k) }
+	return !d.ran[c.Task] && len(d.branches) > 0 && !slices.ContainsFunc(functions, isGone)
 }
 
 // hasNewBranch reports whether the run has a function of After that was not there when a claim was last confirmed.

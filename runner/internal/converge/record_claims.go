@@ -231,7 +231,11 @@ func (d *description) finish(h *Host, prunes bool) *prune.Description {
 	if h.Failed() || h.Outcome.Absent() || h.recovered() || h.fleet.Halted() {
 		d.of.Incomplete = true
 	}
+	var function prune.Key // of the outermost After around the item
 	for _, it := range descendants(d.work) {
+		if !it.dynamic {
+			function = functionOf(it.step)
+		}
 		isSkipped := !it.reported || it.result.Skipped || it.result.Err != nil
 		if it.step.Kind == program.After {
 			d.addBranch(it, prunes)
@@ -250,7 +254,7 @@ func (d *description) finish(h *Host, prunes bool) *prune.Description {
 				d.leaveOutDeferred(it.step)
 			}
 		case it.step.Kind == program.Task && it.task != nil:
-			d.addTask(it)
+			d.addTask(it, function)
 		}
 	}
 	for s := range program.Walk(d.omitted...) {
@@ -266,7 +270,7 @@ func (d *description) leaveOut(h *Host, s *program.Step) {
 		d.leaveOutFlow(h, s)
 	case s.Kind == program.After && !s.Branch.Source.Idle:
 		d.of.LacksConditionalWork = true
-		d.of.AddBranch(prune.KeyOf(s.Branch.Code))
+		d.of.AddBranch(functionOf(s))
 	case s.Query != nil:
 		d.of.Doubt(keyOf(s))
 		d.leaveOutDeferred(s)
@@ -326,7 +330,7 @@ func (it *item) hidesWork() bool {
 func (d *description) addBranch(it *item, prunes bool) {
 	b := it.step.Branch
 	if !b.Source.Idle && !it.dynamic { // the code of a nested one is part of the outer one
-		d.of.AddBranch(prune.KeyOf(b.Code))
+		d.of.AddBranch(functionOf(it.step))
 	}
 	if prunes { // a task may also move through a list that the function uses
 		for _, s := range it.host.likelySteps(b) {
@@ -335,9 +339,17 @@ func (d *description) addBranch(it *item, prunes bool) {
 	}
 }
 
+// functionOf returns the key of the code of an After, and 0 for other steps.
+func functionOf(s *program.Step) prune.Key {
+	if s.Kind != program.After {
+		return 0
+	}
+	return prune.KeyOf(s.Branch.Code)
+}
+
 func keyOf(s *program.Step) prune.Key { return prune.KeyOf("recipe", s.Title) }
 
-func (d *description) addTask(it *item) {
+func (d *description) addTask(it *item, function prune.Key) {
 	work := prune.Work{Task: it.task, Machine: it.host.Name, Changed: it.result.Changed && !it.differs}
 	work.Differs = it.differs || it.result.Err != nil
 	work.Skipped = !it.reported || it.result.Skipped
@@ -352,7 +364,11 @@ func (d *description) addTask(it *item) {
 	// As long as the task is there, it keeps what it has made: it may declare less once it is in sync.
 	key := keyOf(it.step)
 	d.of.Doubt(key)
-	d.of.Add(work, prune.Maker{Task: key, Varies: it.isConditional()})
+	by := prune.Maker{Task: key, Varies: it.isConditional()}
+	if by.Varies {
+		by.Within = []prune.Key{function}
+	}
+	d.of.Add(work, by)
 }
 
 // NoteOmitted takes [program.Outline.Omitted]. Call it before [Fleet.CloseBook].
