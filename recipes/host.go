@@ -127,6 +127,9 @@ func (h *Host) addErrorAt(caller program.Caller, err error) {
 // changed it. An identical script runs at most once. A different task with the same name
 // is a contradiction, and fails the build; for a sequence, use [Host.Task].
 //
+// The state of a whole file is not added again where it would discard the edits of that file in between,
+// unless it restores the file: other work may have used the edits, and no further edit follows.
+//
 // Do compares a task only with the last one of that name, and only if both come from Do in the same
 // stage, the same part of a block and the same function of [Host.After].
 func (h *Host) Do(ts ...tasks.Task) {

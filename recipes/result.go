@@ -230,6 +230,7 @@ func (h *Host) expand(b *branch, r Result, stageTags []string) (work []Work, e p
 	})
 	h.checkChangedHandlers(b, handlers, copies)
 	h.dropRolling()
+	h.keepEdits()
 	h.merge()
 	h.checkHandlers()
 	h.dropConsequences()

@@ -106,6 +106,7 @@ func (p *Play) Stage(name string, hosts []inventory.Host, roles ...Role) *Stage 
 		h.building = false
 		h.roles = nil
 		h.dropRolling()
+		h.keepEdits()
 		h.merge()
 		h.play.checkHost(s, h)
 		s.Hosts = append(s.Hosts, h)
