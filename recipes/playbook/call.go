@@ -150,6 +150,7 @@ func evaluate(h *recipes.Host, sc *scope.Scope, s *interp.Invocation, args strin
 			case !fromGo:
 			case view.Extra(e.Key):
 				s.AboveExtra = append(s.AboveExtra, e.Key)
+				warnOfHiddenExtra(h, sc, s.Place, e)
 			case view.IsMagic(e.Key): // the file may mean either
 				program.PlayOf(h).Warn("%s", warning.PlaybookTask.Labelf("%s:%d: in the template file, %s is Ansible's own variable, and not the value from Go; "+
 					"to use that, give it another name", filepath.Base(s.Place.File), s.Place.Line, e.Key))
@@ -158,6 +159,28 @@ func evaluate(h *recipes.Host, sc *scope.Scope, s *interp.Invocation, args strin
 		s.Facts, err = sc.Facts()
 	}
 	return given.(*jinja.Dict), err
+}
+
+// warnOfHiddenExtra takes a Go value that outranks an extra variable. That is compared as it is written, since its
+// templates may have effects. Either value may be a secret, so the warning has neither.
+func warnOfHiddenExtra(h *recipes.Host, sc *scope.Scope, at value.Place, own value.Entry) {
+	extra, _, err := sc.View(ansible.Ranked{}).Declaration(own.Key)
+	if err != nil || !spellsSame(extra, own.Value) {
+		program.PlayOf(h).Warn("%s", warning.IgnoredSetting.Labelf("%s:%d: the template file gets %s from Go, so the extra variable %[3]s has no effect on it; "+
+			"to use that, pass a field as vars.Bind has set it", filepath.Base(at.File), at.Line, own.Key))
+	}
+}
+
+// spellsSame ignores the types of scalars, since -e NAME=1 gives a text.
+func spellsSame(a, b value.Node) bool {
+	if a.Kind < value.List && b.Kind < value.List {
+		return a.Text == b.Text
+	}
+	differs := func(e value.Entry) bool {
+		other, found := b.Get(e.Key)
+		return !found || !spellsSame(e.Value, other)
+	}
+	return a.Kind == b.Kind && slices.EqualFunc(a.Items, b.Items, spellsSame) && len(a.Pairs) == len(b.Pairs) && !slices.ContainsFunc(a.Pairs, differs)
 }
 
 // joinsCommands reports whether arguments look like a script, but are a plain scalar that spans lines.

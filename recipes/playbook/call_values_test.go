@@ -105,7 +105,7 @@ func TestGoValuesOutrankExtraButNotMagicVariablesInATemplate(t *testing.T) {
 		return nil
 	}))
 	l.expect(l.read("a/conf"), "go extra a")
-	if got := l.warnings(); len(got) != 1 || !strings.Contains(got[0], "groups is Ansible's own variable") {
+	if got := l.warnings(); len(got) != 2 || !strings.Contains(got[0], "extra variable word") || !strings.Contains(got[1], "groups is Ansible's own variable") {
 		t.Errorf("got the warnings %q", got)
 	}
 }
