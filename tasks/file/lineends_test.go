@@ -43,3 +43,22 @@ func TestLineEndsOfWindows(t *testing.T) {
 		}
 	}
 }
+
+func TestReplaceWarnsIfItMixesLineEnds(t *testing.T) {
+	for name, c := range map[string]struct {
+		match, with, was string
+		warns            bool
+	}{
+		"drops one":       {`^a=.*$`, "a=2", "a=1\r\nb=1\r\n", true},
+		"adds a line":     {`^a=1`, "a=2\nc=1", "a=1\r\nb=1\r\n", true},
+		"keeps it":        {`^a=[^\r\n]*`, "a=2", "a=1\r\nb=1\r\n", false},
+		"converts all":    {`\r$`, "", "a=1\r\nb=1\r\n", false},
+		"already mixed":   {`^a=.*$`, "a=2", "a=1\r\nb=1\r\nc=1\n", false},
+		"adds one itself": {`^a=1$`, "a=2\r", "a=1\nb=1\n", false},
+	} {
+		change, err := file.Replace{Path: "/f", Match: c.match, With: c.with}.Plan(file.Text{}.Prints(c.was))
+		if err != nil || change.Empty() || (change.Warning != "") != c.warns {
+			t.Errorf("%s: got warning %q and error %v", name, change.Warning, err)
+		}
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks"
@@ -21,7 +22,8 @@ type Replace struct {
 
 	// Match has the syntax of package regexp, and may span lines. ^ and $ match
 	// at the start and end of each line. The \r of a CRLF line is part of its
-	// text: end Match with (\r?)$ and With with that group, to keep it.
+	// text, so use [^\r\n]* instead of .*$ to keep it. The task warns if it
+	// leaves a CRLF file with both kinds of line ending.
 	Match string
 
 	// With replaces each match; empty removes it. ${1} and ${name} stand for
@@ -83,13 +85,24 @@ func (r Replace) Plan(got string) (tasks.Change, error) {
 	if err != nil {
 		return tasks.Change{}, err
 	}
-	return r.text().planLines(got, func(old string) (string, error) {
+	var mixes bool
+	c, err := r.text().planLines(got, func(old string) (string, error) {
 		text := re.ReplaceAllString(old, r.With)
 		if re.ReplaceAllString(text, r.With) != text {
 			return "", errors.New("the result would be replaced again on every run: make Match more specific")
 		}
+		mixes = hasMixedEndings(text) && !hasMixedEndings(old) && strings.Contains(old, "\r\n")
 		return text, nil
 	})
+	if mixes {
+		c.Warning = r.Path + `: the replacement leaves LF lines among CRLF lines; use [^\r\n]* instead of .*$ in Match, and \r\n for a line break in With`
+	}
+	return c, err
+}
+
+func hasMixedEndings(text string) bool {
+	crlf := strings.Count(text, "\r\n")
+	return crlf > 0 && crlf < strings.Count(text, "\n")
 }
 
 // Sample simulates an empty file, which needs no change unless Match matches that.

@@ -1,7 +1,6 @@
 package file
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -128,15 +127,15 @@ func (f form) best(lines []string, set []int, w Setting) int {
 	return slices.MinFunc(set, func(i, j int) int { return rank(i) - rank(j) })
 }
 
-// set returns the lines with the setting applied, and a warning if that may
+// set returns the lines with the setting applied, and warnings if that may
 // have removed more than its value, or another line may still set the key.
-func (f form) set(old []string, w Setting, uncomment bool) (lines []string, warning string, err error) {
+func (f form) set(old []string, w Setting, uncomment bool) (lines, warnings []string, err error) {
 	lines = slices.Clone(old)
 	visible := f.visible(lines, w)
 	f.shell = f.weigh(visible, w)
 	r := f.find(visible, w)
 	if len(r.set) > 1 && withoutDocuments(visible)[r.set[0]] != visible[r.set[0]] {
-		return nil, "", fmt.Errorf("lines %d and %d set %s, the first in a here-document; use file.Replace to change them", r.set[0]+1, r.set[1]+1, w.Key)
+		return nil, nil, fmt.Errorf("lines %d and %d set %s, the first in a here-document; use file.Replace to change them", r.set[0]+1, r.set[1]+1, w.Key)
 	}
 	keep := -1
 	if !w.Absent && len(r.set) > 0 {
@@ -150,22 +149,22 @@ func (f form) set(old []string, w Setting, uncomment bool) (lines []string, warn
 			correct = c.has(w.Value) && c.alone
 		}
 		if !shared && (i != keep || !correct) && f.doubts(a, w) {
-			warning = fmt.Sprintf("all that follows %s= on line %d counts as its value; if a shell reads the file, that drops other variables or commands, so give them lines of their own", w.Key, i+1)
+			warnings = append(warnings, fmt.Sprintf("all that follows %s= on line %d counts as its value; if a shell reads the file, that drops other variables or commands, so give them lines of their own", w.Key, i+1))
 		}
 		switch {
 		case r.partly[i], r.perhaps[i] && (i != keep || !correct || a.value == ""):
-			return nil, "", fmt.Errorf("line %d, %q, continues on the next line and cannot be changed safely; join the lines first", i+1, lines[i])
+			return nil, nil, fmt.Errorf("line %d, %q, continues on the next line and cannot be changed safely; join the lines first", i+1, lines[i])
 		case i == keep && correct:
 		case !shared && startsDocument(lines[i:]):
-			return nil, "", fmt.Errorf("line %d, %q, starts a here-document and cannot be changed safely; use file.Replace", i+1, lines[i])
+			return nil, nil, fmt.Errorf("line %d, %q, starts a here-document and cannot be changed safely; use file.Replace", i+1, lines[i])
 		case shared && (!c.alone || i != keep && !c.removable):
-			return nil, "", fmt.Errorf("line %d, %q, has other shell commands and cannot be changed safely; give %s a line of its own, or quote its value", i+1, lines[i], w.Key)
+			return nil, nil, fmt.Errorf("line %d, %q, has other shell commands and cannot be changed safely; give %s a line of its own, or quote its value", i+1, lines[i], w.Key)
 		case shared && i == keep:
 			lines[i] = c.with(w.Value)
 		case shared:
 			lines = slices.Replace(lines, i, i+1, c.without()...)
 		case a.among(w.Key):
-			return nil, "", fmt.Errorf("line %d, %q, sets several variables and cannot be changed safely; give %s a line of its own", i+1, lines[i], w.Key)
+			return nil, nil, fmt.Errorf("line %d, %q, sets several variables and cannot be changed safely; give %s a line of its own", i+1, lines[i], w.Key)
 		case i == keep:
 			lines[i] = like(lines[i], f.replace(a, w))
 		default:
@@ -189,16 +188,16 @@ func (f form) set(old []string, w Setting, uncomment bool) (lines []string, warn
 		lines = insertAt(lines, len(lines), f.title(w.Section), f.line(w))
 	}
 	if i := r.unclear; i >= 0 && !slices.Equal(lines, old) {
-		return nil, "", fmt.Errorf("line %d, %q, may continue the previous setting: if it is a separate setting, indent it like that one; otherwise join the two lines", i+1, old[i])
+		return nil, nil, fmt.Errorf("line %d, %q, may continue the previous setting: if it is a separate setting, indent it like that one; otherwise join the two lines", i+1, old[i])
 	}
 	visible = f.visible(lines, w)
 	if w.Absent && !slices.Equal(visible, lines) {
 		if left := f.find(lines, w).set; len(left) > 0 {
-			warning = cmp.Or(warning, fmt.Sprintf("line %d sets %s in a here-document, and stays; to remove it, use file.Line or file.Replace", left[0]+1, w.Key))
+			warnings = append(warnings, fmt.Sprintf("line %d sets %s in a here-document, and stays; to remove it, use file.Line or file.Replace", left[0]+1, w.Key))
 		}
 	}
-	if i := f.overriding(visible, w); i >= 0 && warning == "" {
-		warning = fmt.Sprintf("line %d may give %s another value; to change it, use file.Line or file.Replace", i+1, w.Key)
+	if i := f.overriding(visible, w); i >= 0 {
+		warnings = append(warnings, fmt.Sprintf("line %d may give %s another value; to change it, use file.Line or file.Replace", i+1, w.Key))
 	}
-	return lines, warning, nil
+	return lines, warnings, nil
 }

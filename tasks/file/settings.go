@@ -1,13 +1,13 @@
 package file
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -54,8 +54,9 @@ import (
 // A file in /etc/default, /etc/sysconfig or /etc/conf.d, or one that exports
 // only other keys, may not be for a shell, so only a list of variables in
 // capitals is taken apart there. In any other file, "A=1 B=2" is ambiguous: it
-// is replaced whole, with a warning if the names are in capitals. No line is
-// taken apart with NoTrailingComments, or if Value is not one word of shell.
+// is replaced whole, with a warning if the names are in capitals or ";" comes
+// between them. No line is taken apart with NoTrailingComments, or if Value is
+// not one word of shell.
 type Settings struct {
 	Path     string    // absolute
 	Settings []Setting // at least one, no key twice
@@ -158,13 +159,13 @@ func (s Settings) Plan(got string) (tasks.Change, error) {
 	if err := s.Validate(); err != nil {
 		return tasks.Change{}, err
 	}
-	var warning string
+	var warnings []string
 	c, err := s.text().planLines(got, func(old string) (text string, err error) {
-		text, warning, err = s.rewrite(old)
+		text, warnings, err = s.rewrite(old)
 		return text, err
 	})
-	if warning != "" {
-		c.Warning = s.Path + ": " + warning
+	for _, w := range warnings {
+		c.Warning = warning.Join(c.Warning, s.Path+": "+w)
 	}
 	return c, err
 }
@@ -179,18 +180,19 @@ func (s Settings) Sample() (before, after string) {
 	return x.blank(), x.Prints(text)
 }
 
-func (s Settings) rewrite(old string) (text, warning string, err error) {
+func (s Settings) rewrite(old string) (text string, warnings []string, err error) {
 	lines := linesOf(old)
 	f := s.form()
 	for _, w := range s.Settings {
-		changed, doubt, err := f.set(lines, w, s.Uncomment)
+		changed, doubts, err := f.set(lines, w, s.Uncomment)
 		if err != nil {
-			return "", "", err
+			return "", nil, err
 		}
-		lines, warning = changed, cmp.Or(warning, doubt)
+		lines = changed
+		warnings = append(warnings, doubts...)
 	}
 	if slices.Equal(lines, linesOf(old)) {
-		return old, warning, nil // with or without a final newline
+		return old, warnings, nil // with or without a final newline
 	}
-	return joinLines(lines), warning, nil
+	return joinLines(lines), warnings, nil
 }

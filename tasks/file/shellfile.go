@@ -105,11 +105,31 @@ var variableUse = lazyregexp.New(`\$\{?(\w+)`)
 // doubts reports whether a line that counts as one value looks like several
 // variables or commands, and the new value does not.
 func (f form) doubts(a assignment, w Setting) bool {
-	if f.shell == ruledOut || !capitals().MatchString(a.code) || looksLikeSeveral(f.line(w)) {
+	if f.shell == ruledOut {
+		return false
+	}
+	if setsAnother(a.code, variableOf(w.Key)) && !strings.Contains(w.Value, ";") {
+		return true
+	}
+	if !capitals().MatchString(a.code) || looksLikeSeveral(f.line(w)) {
 		return false
 	}
 	dropsComment := w.Absent // what follows " ;" may be more commands
 	return looksLikeSeveral(a.code+a.comment) && (dropsComment || looksLikeSeveral(a.code))
+}
+
+// setsAnother reports whether a line has nothing but assignments, as in
+// "a=1; b=2", and one after a ";" is not for name.
+func setsAnother(line, name string) bool {
+	another := false
+	for i, c := range shellCommands(line) {
+		words, program := c.assignments()
+		if program || c.end != "" && c.end != ";" {
+			return false
+		}
+		another = another || i > 0 && !strings.HasPrefix(words[0].text+"=", name+"=")
+	}
+	return another
 }
 
 // looksLikeSeveral reports whether a line has "&&", "||" or a further variable

@@ -113,7 +113,11 @@ func TestSettingsThatMayBeSeveral(t *testing.T) {
 		{file.Settings{Path: "/f"}, "A", "3", "A=3\n[ -f x ] && A=$A:1\n", "A=3\n[ -f x ] && A=$A:1\n", false},
 		{file.Settings{Path: "/f.sh"}, "A", "$A:3", "A=1; export A\n", "A=$A:3; export A\n", false},
 		{file.Settings{Path: "/f"}, "A", "3", "A='1 B=2'\n", "A=3\n", false},
-		{file.Settings{Path: "/f"}, "a", "3", "a=1; b=2\n", "a=3\n", false},
+		{file.Settings{Path: "/f"}, "a", "3", "a=1; b=2\n", "a=3\n", true},
+		{file.Settings{Path: "/f"}, "A", "3", "A=1;b=2\n", "A=3\n", true},
+		{file.Settings{Path: "/f"}, "a", "3", "a=1 ; default=2\n", "a=3 ; default=2\n", false},
+		{file.Settings{Path: "/f"}, "a", "3", "a=x;y\n", "a=3\n", false},
+		{file.Settings{Path: "/f"}, "dsn", "host=b;user=c", "dsn=host=a;user=c\n", "dsn=host=b;user=c\n", false},
 		{file.Settings{Path: "/f"}, "Environment", "A=3", "Environment=A=1 B=2\n", "Environment=A=3\n", false},
 		{file.Settings{Path: "/f"}, "export A", "3", "export A=1; x\n", "export A=3; x\n", false},
 		{file.Settings{Path: "/f.sh"}, "A", "3 B=2", "A=1 B=2\n", "A=3 B=2\n", false},
@@ -128,6 +132,14 @@ func TestSettingsThatMayBeSeveral(t *testing.T) {
 		if got, warning := settled(t, c.task, c.was); got != c.want || (warning != "") != c.warns {
 			t.Errorf("%+v: got %q, warning %q", c, got, warning)
 		}
+	}
+}
+
+func TestSettingsWarnOfEveryKey(t *testing.T) {
+	task := file.Settings{Path: "/f", Settings: []file.Setting{{Key: "A", Value: "3"}, {Key: "c", Value: "3"}}}
+	_, warning := settled(t, task, "A=1 B=2\nc=1; d=2\n")
+	if !strings.Contains(warning, "A= on line 1") || !strings.Contains(warning, "c= on line 2") {
+		t.Errorf("the warning is %q", warning)
 	}
 }
 
