@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -18,7 +17,6 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/recording"
 	"github.com/hrun-dev/hrun/internal/config/varsplugins"
-	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/internal/text/spelling"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner"
@@ -131,16 +129,8 @@ func choose(found []pending, names []string) ([]pending, error) {
 	for _, p := range found {
 		known = append(known, p.name)
 	}
-	chosen := map[[2]string]bool{}
 	for _, name := range names {
-		matches, err := named(found, name)
-		if err != nil {
-			return nil, err
-		}
-		for _, p := range matches {
-			chosen[[2]string{p.host, p.name}] = true
-		}
-		if len(matches) > 0 {
+		if slices.Contains(known, name) {
 			continue
 		}
 		if near := spelling.Nearest(name, known); near != "" {
@@ -148,28 +138,7 @@ func choose(found []pending, names []string) ([]pending, error) {
 		}
 		return nil, fmt.Errorf(`no pending handler is named %q; "hrun handlers" without --drop lists them, and with -b also those of root`, name)
 	}
-	return slices.DeleteFunc(found, func(p pending) bool { return !chosen[[2]string{p.host, p.name}] }), nil
-}
-
-// named returns each host's handler of a name. If a host has none, the name may lack the key that tells namesakes apart.
-func named(found []pending, name string) (matches []pending, err error) {
-	exact := map[string]bool{}
-	for _, p := range found {
-		exact[p.host] = exact[p.host] || p.name == name
-	}
-	count := map[string]int{}
-	for _, p := range found {
-		short, _ := stepid.CutKey(p.name)
-		if p.name == name || short == name && !exact[p.host] {
-			matches = append(matches, p)
-			count[p.host]++
-		}
-	}
-	ambiguous := slices.DeleteFunc(slices.Clone(matches), func(p pending) bool { return count[p.host] == 1 })
-	if len(ambiguous) > 0 {
-		return nil, fmt.Errorf("several pending handlers of a host match %q; give the full name of each one to drop:\n%s", name, strings.TrimSuffix(table(ambiguous), "\n"))
-	}
-	return matches, nil
+	return slices.DeleteFunc(found, func(p pending) bool { return !slices.Contains(names, p.name) }), nil
 }
 
 func confirm(ctx context.Context, in *invocation.Invocation, chosen []pending) error {
