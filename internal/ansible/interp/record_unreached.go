@@ -2,8 +2,10 @@ package interp
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	effects "github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hostrecord/prune"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -51,25 +53,52 @@ func (d describer) unreachedInFrame(call *program.Call) {
 }
 
 // unreached is like [describer.leaveOut]. A task in Go has no key in common with one in YAML, so a path that
-// cannot be evaluated may be that of any.
+// is not known may be that of any.
 func (d describer) unreached(t *project.Task, outer *scope) {
 	w := d.walker
-	d.leaveOut(t, outer, false)
+	d.leaveOut(t, outer, true)
 	w.forEachWithin(t, outer, func(found foundTask) {
-		onlyReads := len(found.task.ChangedWhen) == 0 && w.run.neverChanges(found.task)
-		if onlyReads || found.task.Block != nil || w.run.actions[found.task.Module].run != nil {
+		t := found.task
+		onlyReads := len(t.ChangedWhen) == 0 && w.run.neverChanges(t)
+		if onlyReads || onlyRemoves(t) || t.Block != nil || w.run.actions[t.Module].run != nil {
 			return
 		}
-		view := inertVariables(w, found.scope, nil)
-		isUnknownPath := func(e value.Entry) bool {
-			if !slices.Contains([]string{"", "dest", "path", "destfile"}, e.Key) {
-				return false
+		for _, e := range namingArguments(t) {
+			if isPathOf(t, e.Key) && isUnknownPath(inertVariables(w, found.scope, nil), t, e.Value) {
+				d.to.MayManage(effects.Wildcard)
 			}
-			_, err := view.Value(e.Value)
-			return err != nil && patternOf(view, e.Value) == nil
-		}
-		if slices.ContainsFunc(namingArguments(found.task), isUnknownPath) {
-			d.to.MayManage(effects.Wildcard)
 		}
 	})
+}
+
+func onlyRemoves(t *project.Task) bool {
+	return t.Module == "file" && slices.ContainsFunc(t.Args, func(args value.Node) bool {
+		state, has := args.Get("state")
+		return has && state.Text == "absent"
+	})
+}
+
+// isPathOf reports whether a parameter may name a file on the host. An empty one is a template of several.
+func isPathOf(t *project.Task, param string) bool {
+	switch param {
+	case "name":
+		return slices.Contains([]string{"file", "lineinfile", "blockinfile", "replace"}, t.Module)
+	case "src":
+		return t.Module == "file" || hasKey(t.Args, "remote_src")
+	}
+	return slices.Contains([]string{"", "dest", "path", "destfile", "sysctl_file"}, param)
+}
+
+// isUnknownPath is also true where a default takes the place of a loop's item, or of a variable that has not been set.
+func isUnknownPath(view *vars.View, t *project.Task, path value.Node) bool {
+	_, err := view.Value(path)
+	if err != nil {
+		return patternOf(view, path) == nil
+	}
+	item := "item"
+	if t.Loop != nil && t.Loop.Var != nil {
+		item = t.Loop.Var.Text
+	}
+	readsItem := t.Loop != nil && jinja.IsTemplate(path.Text) && strings.Contains(path.Text, item)
+	return readsItem || view.Marks().Has(unstable)
 }

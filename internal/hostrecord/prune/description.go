@@ -139,6 +139,17 @@ type Work struct {
 	Unverified bool
 }
 
+// commandReads returns the files that a playbook's command reads, which its own effects leave out.
+func commandReads(task fmt.Stringer) []effect.Resource {
+	switch t := task.(type) {
+	case interface{ Footprint() effect.Effects }:
+		return t.Footprint().Reads
+	case interface{ Inner() tasks.Task }:
+		return commandReads(t.Inner())
+	}
+	return nil
+}
+
 // Add notes what a step declares.
 func (d *Description) Add(w Work, by Maker) {
 	e, ok := effectsOf(w)
@@ -146,7 +157,7 @@ func (d *Description) Add(w Work, by Maker) {
 		d.Incomplete = true
 		return
 	}
-	for _, r := range e.Reads {
+	for _, r := range slices.Concat(e.Reads, commandReads(w.Task)) {
 		d.Need(r)
 	}
 	if slices.ContainsFunc(e.Alters, func(r effect.Resource) bool { return r.Kind == effect.Undeclared }) {
@@ -175,6 +186,11 @@ func isCommand(e effect.Effects) bool {
 // LeaveOut keeps what a task declares that is not part of the run. It makes no claims, since the task may never
 // have run.
 func (d *Description) LeaveOut(task fmt.Stringer) {
+	defer func() {
+		if recover() != nil { // nothing has called the task's methods before
+			d.Incomplete = true
+		}
+	}()
 	e, ok := effectsOf(Work{Task: task})
 	if !ok {
 		d.Incomplete = true

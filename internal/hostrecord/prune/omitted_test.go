@@ -186,3 +186,39 @@ func TestTaskThatMovesIntoAStageThatRunsOnceKeepsItsFileOnAStandby(t *testing.T)
 	})
 	l.expect("pruned", l.pruned(), "dropped")
 }
+
+func TestUnreachedYAMLKeepsAFileThatItMayName(t *testing.T) {
+	const prunesOthers, keepsAll = "dropped", ""
+	for yaml, want := range map[string]string{
+		`{file: {state: link, src: "{{ r }}/seed", dest: "{{ r }}/current"}}`:                                      prunesOthers,
+		`{copy: {remote_src: true, src: "{{ r }}/seed", dest: "{{ r }}/copy"}}`:                                    prunesOthers,
+		`{sysctl: {name: vm.x, value: "1", sysctl_file: "{{ r }}/seed"}}`:                                          prunesOthers,
+		`{block: [{command: "cat {{ r }}/seed"}, {file: {path: "{{ item }}", state: absent}, loop: [/x]}]}`:        prunesOthers,
+		`{file: {state: link, src: "{{ item }}", dest: "{{ r }}/current"}, loop: ["{{ r }}/seed"]}`:                keepsAll,
+		`{lineinfile: {line: x, name: "{{ item }}"}, loop: ["{{ r }}/seed"]}`:                                      keepsAll,
+		`{copy: {content: x, dest: "{{ item.path | default('/none') }}"}, loop: [{path: "{{ r }}/seed"}]}`:         keepsAll,
+		`{block: [{set_fact: {leaf: seed}}, {copy: {content: x, dest: "{{ r }}/{{ leaf | default('other') }}"}}]}`: keepsAll,
+	} {
+		t.Run("", func(t *testing.T) {
+			l := newLab(t)
+			l.recipe = l.filesAnd(nil, "seed", "dropped")
+			l.apply()
+			s := seeder{add: func(_ *lab, h *recipes.Host) { playbook.Task(h, yaml) }}
+			l.recipe = l.filesAnd(s.in(l, neverPlaces["a stage"]))
+			l.expect(yaml, l.pruned(), want)
+		})
+	}
+}
+
+type brokenTask struct{ tasks.Task }
+
+func (brokenTask) String() string { return "broken" }
+
+func TestOmittedTaskThatPanicsKeepsAllFiles(t *testing.T) {
+	l := newLab(t)
+	l.recipe = l.filesAnd(nil, "dropped")
+	l.apply()
+	s := seeder{add: func(_ *lab, h *recipes.Host) { h.Task(brokenTask{}) }}
+	l.recipe = l.filesAnd(s.in(l, neverPlaces["a stage"]))
+	l.expect("pruned", l.pruned(), "")
+}
