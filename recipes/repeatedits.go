@@ -1,10 +1,12 @@
 package recipes
 
 import (
+	"fmt"
 	"path"
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
@@ -39,8 +41,12 @@ func (h *Host) keepEdits() {
 	}
 	dropped := map[int]bool{}
 	for _, f := range states {
-		for _, i := range f.unwanted(edits) {
+		drop := f.unwanted(edits)
+		for _, i := range drop {
 			dropped[i] = true
+		}
+		if i := slices.IndexFunc(drop, f.mayBeRestore); i >= 0 {
+			h.warnOfKeptEdits(h.Work[drop[i]])
 		}
 	}
 	kept := h.Work[:0]
@@ -50,6 +56,11 @@ func (h *Host) keepEdits() {
 		}
 	}
 	h.Work = kept
+}
+
+func (h *Host) warnOfKeptEdits(w Work) {
+	text := fmt.Sprintf("%s: %s is not applied again, since that would discard the recipe's edits; to reset the file, use Task instead of Do", w.caller.Short(), w.Task)
+	h.play.Warn("%s", warning.OverwrittenFile.Label(text))
 }
 
 // repeatedFile is the state of a whole file or tree, with its repetitions. All numbers are positions in the work.
@@ -112,10 +123,21 @@ func (f *repeatedFile) endsRestored() bool {
 	return false
 }
 
-// isEditedAfter ignores the edits of another content that the file gets later.
+// mayBeRestore reports whether work since the previous call may have used or replaced the edited file.
+func (f *repeatedFile) mayBeRestore(call int) bool {
+	previous := f.calls[slices.Index(f.calls, call)-1]
+	for i := previous + 1; i < call; i++ {
+		if !f.isEdit(i) && f.work[i].mayUse(f.files) {
+			return true
+		}
+	}
+	return false
+}
+
+// isEditedAfter ignores a change of attributes, work tagged [Never], and the edits of another content that the file gets later.
 func (f *repeatedFile) isEditedAfter(call int) bool {
 	for i := call + 1; i < len(f.work) && !f.replaces(i, call); i++ {
-		if f.isEdit(i) {
+		if f.isEdit(i) && f.targets[i].Kind != "attributes of" && !slices.Contains(slices.Concat(f.work[i].tags...), Never) {
 			return true
 		}
 	}
@@ -141,11 +163,14 @@ func (f *repeatedFile) followsInCode(edit int) bool {
 }
 
 // replaces reports whether work next to a repetition gives the file another content, removes it, or moves a link above it.
-// A script that names the file may do so. But in a loop or a helper, it is far more likely to test or load the file.
+// A script that names the file may do so, as may the module file. But in a loop or a helper, they are far more likely
+// to test the file, load it or set its mode.
 func (f *repeatedFile) replaces(i, call int) bool {
 	t, own := f.targets[i], f.targets[call]
 	switch {
 	case t.IsEdit() || t.Host != "" && t.Host != own.Host:
+		return false
+	case t.Kind == "module file" && f.isSameLine(call):
 		return false
 	case t.Kind == "directory":
 		return t.Host == own.Host && f.describes(t.Path)

@@ -22,6 +22,7 @@ var listSteps = map[rune]tasks.Task{
 	'3': file.Block{Path: allowList, Name: "wiki", Body: "wiki\n"},
 	'4': file.Replace{Path: allowList, Match: "old", With: "new"},
 	'5': file.Settings{Path: allowList, Settings: []file.Setting{{Key: "a", Value: "b"}}},
+	'm': file.Attributes{Path: allowList, Mode: 0o600},
 	'e': recipes.Delegated{Host: inventory.Host{Name: "b"}, Task: file.Line{Path: allowList, Line: "shop"}},
 	'B': file.Content{Path: allowList, Body: "other\n"},
 	'o': file.Content{Path: "/srv/app/other"},
@@ -53,6 +54,30 @@ func lettersOf(s *recipes.Stage) string {
 	return got.String()
 }
 
+func buildLetters(t *testing.T, calls string) *recipes.Stage {
+	return recipes.Must(build(t, func(h *recipes.Host) {
+		for _, letter := range calls {
+			switch letter {
+			case 'A':
+				requireList(h)
+			case 'a':
+				requireListElsewhere(h)
+			default:
+				h.Task(listSteps[letter])
+			}
+		}
+	}))
+}
+
+func TestDroppedCallThatMayBeARestoreGetsAWarning(t *testing.T) {
+	for calls, want := range map[string]int{"A1sa2": 1, "A1sA2sA3": 1, "A1A2": 0, "A1oA2": 0, "A1sa": 0} {
+		warnings := strings.Join(buildLetters(t, calls).Play().Warnings, "\n")
+		if strings.Count(warnings, "is not applied again") != want {
+			t.Errorf("%s: the warnings are %q", calls, warnings)
+		}
+	}
+}
+
 func TestDoKeepsTheEditsOfAFile(t *testing.T) {
 	for calls, want := range map[string]string{
 		"A1A2":       "A12",
@@ -73,22 +98,12 @@ func TestDoKeepsTheEditsOfAFile(t *testing.T) {
 		"As1a":       "As1A",
 		"A1sa":       "A1sA",
 		"A1sA":       "A1sA",
+		"A1sam":      "A1sAm",
 		"A1saB2":     "A1sAB2",
 		"A1saA2sa":   "A1sA2sA",
 		"A1sA2sA3sa": "A1sA2sA3sA",
 	} {
-		s := recipes.Must(build(t, func(h *recipes.Host) {
-			for _, letter := range calls {
-				switch letter {
-				case 'A':
-					requireList(h)
-				case 'a':
-					requireListElsewhere(h)
-				default:
-					h.Task(listSteps[letter])
-				}
-			}
-		}))
+		s := buildLetters(t, calls)
 		if got := lettersOf(s); got != want {
 			t.Errorf("%s gives %s, want %s", calls, got, want)
 		}
@@ -106,6 +121,19 @@ func TestLastTurnWithoutAnEditKeepsTheOthers(t *testing.T) {
 		}
 	}))
 	if got := lettersOf(s); got != "A1s2ss" {
+		t.Errorf("got %s", got)
+	}
+}
+
+func TestEditThatIsTaggedNeverLeavesARestore(t *testing.T) {
+	s := recipes.Must(build(t, func(h *recipes.Host) {
+		requireList(h)
+		h.Task(listSteps['1'])
+		h.Task(listSteps['s'])
+		requireListElsewhere(h)
+		h.Task(listSteps['2']).Tags(recipes.Never)
+	}))
+	if got := lettersOf(s); !strings.HasPrefix(got, "A1sA") {
 		t.Errorf("got %s", got)
 	}
 }
