@@ -44,8 +44,10 @@ func TestCauseWithTheSamePathIsNotReplaced(t *testing.T) {
 	}{
 		{"module copy /etc/app", "", "file /etc/app", false},
 		{"file /etc/app", "", "module copy /etc/app", false},
-		{"module template /etc/my app", "", "line in /etc/my app: a: b", false},
-		{"block db in /etc/app", "block db in /etc/app", "file /etc/app", false},
+		{"module template /etc/my app", "", "file /etc/my app", false},
+		{"file /etc/app", "file /etc/app", "absent /etc/app", true},
+		{"attributes of /etc/apps", "", "line in /etc/apps: blog", true},
+		{"line in /etc/apps: shop", "line in /etc/apps: shop", "no line in /etc/apps: blog", true},
 		{"-> db: module copy /etc/app", "", "-> db: file /etc/app", false},
 		{"-> db: module copy /etc/app", "", "file /etc/app", true},
 		{"module copy /srv/1/app", "module copy /srv/1/app", "file /srv/2/app", true},

@@ -55,7 +55,7 @@ func IsOfNamesake(m Marker, r Record) bool {
 	member := MemberOf(m)
 	own, _ := stepid.CutKey(m.Name)
 	other, _ := stepid.CutKey(r.Name)
-	return member != nil && own == other && member.DisownsFrom(r.Origin.Task, r.Notes)
+	return member != nil && own == other && member.Disowns(r.Notes)
 }
 
 // Avoid reports whether the record in the marker's file is that of another step. If so, it returns the marker

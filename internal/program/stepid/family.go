@@ -218,12 +218,9 @@ func (m *Member) causeKeys() (keys []string) {
 }
 
 // Disowns reports whether a marker is that of another step, as of another release or recipe: it has another task, and
-// a cause that the member has replaced. Causes that are only added or removed are an edit, and so is another kind of
-// task for the same path. A marker of an earlier version of hrun has no such note, and is never disowned.
-func (m *Member) Disowns(notes []string) bool { return m.DisownsFrom("", notes) }
-
-// DisownsFrom is like [Member.Disowns], given the title of the task that has written the marker.
-func (m *Member) DisownsFrom(origin string, notes []string) bool {
+// a cause that the member has replaced. Causes that are only added, removed or rewritten are an edit. A marker of an
+// earlier version of hrun has no such note, and is never disowned.
+func (m *Member) Disowns(notes []string) bool {
 	noted := false
 	for _, note := range notes {
 		rest, isWork := strings.CutPrefix(note, workPrefix)
@@ -231,7 +228,9 @@ func (m *Member) DisownsFrom(origin string, notes []string) bool {
 			continue
 		}
 		task, list, _ := strings.Cut(rest, " ")
-		if task == m.taskKey() || !m.hasReplaced(strings.Fields(list), origin) {
+		causes := strings.Fields(list)
+		own := m.causeKeysAmong(causes)
+		if task == m.taskKey() || containsAll(causes, own) || containsAll(own, causes) {
 			return false
 		}
 		noted = true
@@ -239,55 +238,28 @@ func (m *Member) DisownsFrom(origin string, notes []string) bool {
 	return noted
 }
 
-// hasReplaced reports whether the member has both lost one of the causes with these keys, and got a new one.
-func (m *Member) hasReplaced(keys []string, origin string) bool {
-	kept := map[string]bool{}
-	gained := false
-	for _, cause := range m.Causes {
-		isNew := true
-		for _, title := range formsOf(cause, origin) {
-			if key := Short(title); slices.Contains(keys, key) {
-				kept[key] = true
-				isNew = false
-			}
-		}
-		gained = gained || isNew
+// causeKeysAmong is like causeKeys, but a cause that has been rewritten gets the key of its old form.
+func (m *Member) causeKeysAmong(old []string) (keys []string) {
+	for _, title := range m.Causes {
+		forms := formsOf(title)
+		i := slices.IndexFunc(forms, func(form string) bool { return slices.Contains(old, Short(form)) })
+		keys = append(keys, Short(forms[max(i, 0)]))
 	}
-	return gained && slices.ContainsFunc(keys, func(key string) bool { return !kept[key] })
+	return keys
 }
 
-// formsOf returns the titles that a cause may have had. A note has only their keys, so a title with more than
-// a kind and a path is known only if it is the marker's origin.
-func formsOf(cause, origin string) []string {
-	titles := []string{cause}
-	t := TargetOf(cause)
-	if t.Kind == "" {
-		return titles
-	}
-	for _, kind := range slices.Concat(wholeKinds, editKinds) {
-		titles = append(titles, t.Host+kind+" "+t.Path)
-	}
-	if isRewritten(origin, cause) {
-		titles = append(titles, origin)
-	}
-	return titles
-}
-
-// isRewritten reports whether two titles are of different kinds of task for one path. Two of the same kind, such as
-// two lines of a file, may belong to different instances.
-func isRewritten(then, now string) bool {
-	a, b := TargetOf(then), TargetOf(now)
-	return a.Kind != b.Kind && a.Host == b.Host && a.Path == b.Path
-}
-
-// causedBy returns the members that follow the task with a title, or else its new form.
+// causedBy returns the members that follow the task with a title, or else a new form of it.
 func (f *Family) causedBy(origin string) []*Member {
-	if caused := only(f.Members, func(m *Member) bool { return slices.Contains(m.Causes, origin) }); caused != nil {
-		return caused
+	for _, form := range formsOf(origin) {
+		if caused := only(f.Members, func(m *Member) bool { return slices.Contains(m.Causes, form) }); caused != nil {
+			return caused
+		}
 	}
-	return only(f.Members, func(m *Member) bool {
-		return slices.ContainsFunc(m.Causes, func(cause string) bool { return isRewritten(origin, cause) })
-	})
+	return nil
+}
+
+func containsAll(list, wanted []string) bool {
+	return !slices.ContainsFunc(wanted, func(key string) bool { return !slices.Contains(list, key) })
 }
 
 func (m *Member) number() uint32 { return crc32.ChecksumIEEE([]byte(m.cause + m.own)) }
@@ -300,7 +272,7 @@ func (m *Member) others() string { return fmt.Sprintf("%08x", m.family.total-m.n
 func (m *Member) Inherits(name, origin string, notes []string) bool {
 	f := m.family
 	suffix, related := strings.CutPrefix(name, f.Name)
-	if !related || suffix != "" && f.All[name] != nil || f.markers[name] || m.DisownsFrom(origin, notes) {
+	if !related || suffix != "" && f.All[name] != nil || f.markers[name] || m.Disowns(notes) {
 		return false
 	}
 	caused := f.causedBy(origin)

@@ -23,6 +23,9 @@ var (
 		"file", "tree", "link", "directory", "absent", "git", "certificate", "private key",
 		"module copy", "module template", "module get_url", "module assemble", "module file", "module unarchive", "module synchronize", "module git",
 	}
+	// These only give a file its content, so one may be rewritten as another.
+	contentKinds = []string{"file", "module copy", "module template", "module assemble"}
+
 	editKinds = []string{"attributes of", "module lineinfile", "module blockinfile", "module replace", "module ini_file"}
 )
 
@@ -40,3 +43,14 @@ func TargetOf(title string) Target {
 
 // IsEdit reports whether the task changes a part of its file, and keeps the rest.
 func (t Target) IsEdit() bool { return t.Kind != "" && !slices.Contains(wholeKinds, t.Kind) }
+
+// formsOf returns the titles that a task may have had before it was rewritten. Its own comes first.
+func formsOf(title string) []string {
+	titles := []string{title}
+	if t := TargetOf(title); slices.Contains(contentKinds, t.Kind) {
+		for _, kind := range contentKinds {
+			titles = append(titles, t.Host+kind+" "+t.Path)
+		}
+	}
+	return titles
+}
