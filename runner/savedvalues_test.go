@@ -2,7 +2,9 @@ package runner_test
 
 import (
 	"crypto/rand"
+	"crypto/sha256"
 	"errors"
+	"fmt"
 	"os"
 	"strings"
 	"testing"
@@ -86,6 +88,39 @@ func TestFileThatBuildMakesFromANewOneKeepsItsNewContent(t *testing.T) {
 	})
 	a.write("dist/app", "old")
 	a.expectShipped(a.client.Apply(t.Context(), a))
+}
+
+func TestTokenThatWorksOnceIsNotPutBack(t *testing.T) {
+	t.Parallel()
+	for _, isSent := range []bool{false, true} {
+		valid := rand.Text()
+		a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+			if a.read("token") != valid {
+				return errors.New("the token has been used")
+			}
+			valid = rand.Text()
+			a.write("token", valid)
+			a.locally(p, "build", a.compile(""))
+			return a.onWeb(p, func(h *recipes.Host) { a.sendToken(h, map[bool]string{true: valid}[isSent]) })
+		})
+		a.write("token", valid)
+		_, err := a.client.Apply(t.Context(), a)
+		if err != nil && !isSent {
+			t.Error(err)
+		}
+		a.expectFile("token", valid)
+	}
+}
+
+func TestSavedValueWhoseHashIsSentGetsAWarning(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		hash := fmt.Sprintf("%x", sha256.Sum256([]byte(a.draw(a.dir+"/password"))))
+		a.locally(p, "build", a.compile(""))
+		return a.onWeb(p, func(h *recipes.Host) { a.sendToken(h, hash) })
+	})
+	result, _ := a.client.Apply(t.Context(), a)
+	a.expectWarning(result, "hosts may have other values than that file")
 }
 
 func TestSavedValueOutOfSightGetsAWarning(t *testing.T) {

@@ -126,3 +126,29 @@ func TestReadHasTheMarkBeforeItsOpen(t *testing.T) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
+
+func TestUnreadGoesByTheFirstUse(t *testing.T) {
+	dir := t.TempDir()
+	write := func(name string) { must(t, os.WriteFile(dir+"/"+name, []byte("text"), 0o600)) }
+	want := map[string]bool{"unused": true, "written first": true, "replaced": true, "read first": false}
+	files := []string{dir + "/missing"}
+	for name := range want {
+		write(name)
+		files = append(files, dir+"/"+name)
+	}
+	unread := Unread(files, func() {
+		write("written first")
+		write("next")
+		must(t, os.Rename(dir+"/next", dir+"/replaced"))
+		for _, name := range []string{"written first", "replaced", "read first"} {
+			read(t, dir+"/"+name)
+		}
+		write("read first")
+	})
+	want["missing"] = false
+	for name := range want {
+		if unread[dir+"/"+name] != want[name] {
+			t.Errorf("%s: got %t", name, !want[name])
+		}
+	}
+}

@@ -1,8 +1,11 @@
 package engine
 
 import (
+	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -32,13 +35,27 @@ func (b *builder) keepSavedValues(play *recipes.Play) {
 	if play != s.latest || play == s.running {
 		return
 	}
-	s.Pin(func(word string) bool {
-		const shortestValue = 6
-		now := program.OutlineOf(play.Context()).Between(0, len(play.Stages))
-		return len(word) >= shortestValue && hasText(b.stepsThatRan(), word) && !hasText(now, word)
-	})
+	s.Pin(buildwrites.Hosts{Have: func(word string) bool {
+		return hasText(b.stepsThatRan(), word) && !hasText(allSteps(play), word)
+	}})
 	s.running = play
 	s.Keep(func() []string { return localPaths(play) })
+}
+
+func allSteps(play *recipes.Play) []stepid.Step {
+	return program.OutlineOf(play.Context()).Between(0, len(play.Stages))
+}
+
+// hosts returns what the steps contain that have run, or are to run.
+func (b *builder) hosts() buildwrites.Hosts {
+	steps := sync.OnceValue(func() []stepid.Step { return append(b.stepsThatRan(), allSteps(b.saved.running)...) })
+	return buildwrites.Hosts{
+		Have: func(word string) bool { return hasText(steps(), word) },
+		Name: func(path string) bool {
+			name := regexp.MustCompile(`(^|[^\w.-])` + regexp.QuoteMeta(strings.ToValidUTF8(filepath.Base(path), "?")) + `($|[^\w./-])`)
+			return slices.ContainsFunc(steps(), func(s stepid.Step) bool { return slices.ContainsFunc(s.Texts, name.MatchString) })
+		},
+	}
 }
 
 // stepsThatRan includes those that functions of After have added.
@@ -69,7 +86,7 @@ func localPaths(play *recipes.Play) []string {
 
 // restoreSavedValues follows builds that do not run. See [buildwrites.Guard.Restore] for buildAgain.
 func (b *builder) restoreSavedValues(buildAgain func()) {
-	for _, path := range b.saved.Restore(buildAgain) {
+	for _, path := range b.saved.Restore(b.hosts(), buildAgain) {
 		b.run.events.Warn(warning.LocalFile.Labelf("another Build has overwritten %s, so hosts may have other values than that file; %s", path, saveHint))
 	}
 	if !b.saved.warned && b.mayHaveLostValue() {
@@ -78,17 +95,20 @@ func (b *builder) restoreSavedValues(buildAgain func()) {
 	}
 }
 
-// mayHaveLostValue reports whether a build may have overwritten a file where the guard does not look.
+// mayHaveLostValue reports whether the steps vary, and a build has overwritten a file that none is seen to depend on, or
+// may have done so where the guard does not look.
 func (b *builder) mayHaveLostValue() bool {
 	s := &b.saved
 	other := s.latest
 	if other == s.running && b.paused.sample != nil {
 		other = b.paused.sample.Play
 	}
-	if !s.FoundNothing() || other == nil || other == s.running || !program.OutlineOf(s.running.Context()).Overwrites() {
+	if s.running == nil || other == nil || other == s.running {
 		return false
 	}
-	then := program.OutlineOf(s.running.Context()).Between(0, len(s.running.Stages))
-	now := program.OutlineOf(other.Context()).Between(0, len(other.Stages))
+	if len(s.Overwritten()) == 0 && (!s.FoundNothing() || !program.OutlineOf(s.running.Context()).Overwrites()) {
+		return false
+	}
+	then, now := allSteps(s.running), allSteps(other)
 	return !stepid.Same(then, now) && stepid.SameShape(then, now)
 }

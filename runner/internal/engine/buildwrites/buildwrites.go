@@ -5,6 +5,9 @@
 //
 // No system call tells which process has written a file. So a file only counts if it has changed during the running
 // build and during another, while this process has written at least as much, and at no other time.
+//
+// Invariant: a guard only restores a file that the hosts depend on, and whose old content nothing has read during a build.
+// Any other may be state that has moved on, such as a counter or a token that works once.
 package buildwrites
 
 import (
@@ -14,6 +17,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/localos/nearby"
+	"github.com/hrun-dev/hrun/internal/localos/openwatch"
 	"github.com/hrun-dev/hrun/internal/localos/readcount"
 )
 
@@ -33,6 +37,12 @@ type Guard struct {
 	searched, found bool
 }
 
+// Hosts tells what the steps of a run contain.
+type Hosts struct {
+	Have func(word string) bool
+	Name func(path string) bool
+}
+
 type build struct {
 	start, end time.Time
 	written    int64 // bytes, at most
@@ -50,10 +60,13 @@ func (b build) mayHaveWritten(size int64, modified time.Time) bool {
 func (g *Guard) Build(run func()) {
 	g.find()
 	g.forgetChanged()
-	g.latest.start = time.Now()
-	g.latest.written = readcount.MostWritten(run)
-	g.latest.end = time.Now()
+	unread := openwatch.Unread(slices.Collect(maps.Keys(g.files)), func() {
+		g.latest.start = time.Now()
+		g.latest.written = readcount.MostWritten(run)
+		g.latest.end = time.Now()
+	})
 	for path, f := range g.files {
+		f.wasRead = f.wasRead || !unread[path]
 		now := read(path)
 		changed := !bytes.Equal(now, f.seen)
 		f.seen = now
@@ -69,22 +82,27 @@ func (g *Guard) Build(run func()) {
 func (g *Guard) Keep(roots func() []string) {
 	maps.DeleteFunc(g.files, func(_ string, f *file) bool { return !f.pinned })
 	g.running, g.roots = g.latest, roots
+	g.doubtAll()
 }
 
 // Forget drops the running build, since none of its work has run.
 func (g *Guard) Forget() { g.roots, g.files = nil, nil }
 
-// Pin keeps the content of the files that have lost a word for which hostsHave is true, whichever build runs.
-func (g *Guard) Pin(hostsHave func(word string) bool) {
-	for _, path := range g.overwritten() {
+// Pin keeps the content of the files that have lost a word which the hosts have, whichever build runs.
+func (g *Guard) Pin(hosts Hosts) {
+	for _, path := range g.Overwritten() {
 		f := g.files[path]
-		f.pinned = f.pinned || slices.ContainsFunc(f.lostWords(), hostsHave)
+		f.pinned = f.pinned || f.hasLostValue(hosts)
 	}
 }
 
 // NoteChange follows a stage that has changed local files, from which a build may make other ones.
 func (g *Guard) NoteChange() {
 	g.find()
+	g.doubtAll()
+}
+
+func (g *Guard) doubtAll() {
 	for _, f := range g.files {
 		f.mayBeOutdated = true
 	}
@@ -119,8 +137,8 @@ func (g *Guard) forgetChanged() {
 	maps.DeleteFunc(g.files, func(path string, f *file) bool { return !bytes.Equal(read(path), f.seen) })
 }
 
-// overwritten returns the sorted paths whose content a build has replaced. A log only grows, and so does not count.
-func (g *Guard) overwritten() (paths []string) {
+// Overwritten returns the sorted paths whose content a build has replaced. A log only grows, and so does not count.
+func (g *Guard) Overwritten() (paths []string) {
 	for path, f := range g.files {
 		if f.seen != nil && !bytes.HasPrefix(f.seen, f.kept) {
 			paths = append(paths, path)
@@ -130,49 +148,40 @@ func (g *Guard) overwritten() (paths []string) {
 	return paths
 }
 
-// Restore gives the files the content that the running build has written, unless they are made from a file that has
-// changed since. To tell, it may call buildAgain, which must call [Guard.Build] or do nothing. It returns the paths
-// that it has left with another time or random value.
-func (g *Guard) Restore(buildAgain func()) (left []string) {
-	left = g.acceptNewInputs(buildAgain)
-	if len(g.overwritten()) == 0 {
-		return left
-	}
-	time.Sleep(quiet)
-	g.forgetChanged()
-	for _, path := range g.overwritten() {
-		err := g.files[path].restore(path)
-		if err != nil {
-			left = append(left, path)
-			delete(g.files, path)
-		}
-	}
-	return left
-}
-
-// acceptNewInputs keeps the new content of a file if two builds agree on a new word of it. It returns the paths
-// of those in which they differ too.
-func (g *Guard) acceptNewInputs(buildAgain func()) (varying []string) {
+// Restore gives the files that the hosts depend on the content that the running build has written. It returns the paths
+// of those that it has had to leave with another value. To tell a new value from a new input, it may call buildAgain,
+// which must call [Guard.Build] or do nothing.
+func (g *Guard) Restore(hosts Hosts, buildAgain func()) (left []string) {
 	first := map[string][]byte{}
-	for _, path := range g.overwritten() {
-		if f := g.files[path]; f.mayBeOutdated && !f.pinned {
+	for _, path := range g.Overwritten() {
+		f := g.files[path]
+		if hosts.Name(path) || f.hasLostValue(hosts) {
 			first[path] = f.seen
 		}
 	}
 	if len(first) == 0 {
 		return nil
 	}
-	buildAgain()
-	for _, path := range g.overwritten() {
+	needsSecond := func(path string) bool { return g.files[path].mayBeOutdated && !g.files[path].wasRead }
+	if slices.ContainsFunc(slices.Collect(maps.Keys(first)), needsSecond) {
+		buildAgain()
+	}
+	time.Sleep(quiet)
+	g.forgetChanged()
+	for _, path := range g.Overwritten() {
 		f := g.files[path]
-		f.mayBeOutdated = false
-		if !f.sharesNewWord(first[path]) {
+		if first[path] == nil {
 			continue
 		}
-		if !bytes.Equal(f.seen, first[path]) {
-			varying = append(varying, path)
+		hasNewInput := f.mayBeOutdated && !f.variesOnly(first[path])
+		if !hasNewInput && f.restore(path) == nil {
+			continue
+		}
+		isSteady := !f.wasRead && hasNewInput && bytes.Equal(f.seen, first[path])
+		if !isSteady || f.hasLostValue(hosts) {
+			left = append(left, path)
 		}
 		delete(g.files, path)
 	}
-	return varying
+	return left
 }

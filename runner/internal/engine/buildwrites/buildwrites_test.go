@@ -14,12 +14,16 @@ type recipe struct {
 	t       *testing.T
 	path    string
 	content func() string
+	hosts   Hosts // they name the file, and have none of its words
 }
+
+func never(string) bool { return false }
 
 // start makes the running build, and returns what that has written.
 func start(t *testing.T, content func() string) (*recipe, string) {
 	dir := t.TempDir()
 	r := &recipe{t: t, path: dir + "/file", content: content}
+	r.hosts = Hosts{Have: never, Name: func(string) bool { return true }}
 	r.build()
 	r.Keep(func() []string { return []string{dir} })
 	return r, r.text()
@@ -38,7 +42,7 @@ func (r *recipe) text() string { return string(read(r.path)) }
 
 func (r *recipe) expect(text string, left ...string) {
 	r.t.Helper()
-	got := r.Restore(r.build)
+	got := r.Restore(r.hosts, r.build)
 	if !slices.Equal(got, left) || r.text() != text {
 		r.t.Errorf("the file has %.40q, want %.40q; left: %q", r.text(), text, got)
 	}
@@ -85,7 +89,7 @@ func TestNewInputBesideARandomValueIsReported(t *testing.T) {
 	version = "2"
 	r.NoteChange()
 	r.build()
-	if left := r.Restore(r.build); len(left) != 1 || !strings.HasPrefix(r.text(), "version=2") {
+	if left := r.Restore(r.hosts, r.build); len(left) != 1 || !strings.HasPrefix(r.text(), "version=2") {
 		t.Errorf("the file has %q; left: %q", r.text(), left)
 	}
 }
@@ -93,7 +97,7 @@ func TestNewInputBesideARandomValueIsReported(t *testing.T) {
 func TestDatabaseIsLeftAlone(t *testing.T) {
 	r, first := start(t, func() string { return (rand.Text() + strings.Repeat("\x00", 4096))[:4096] })
 	r.build()
-	if left := r.Restore(r.build); len(left) != 1 || r.text() == first {
+	if left := r.Restore(r.hosts, r.build); len(left) != 1 || r.text() == first {
 		t.Errorf("the file was restored; left: %q", left)
 	}
 }
@@ -103,9 +107,54 @@ func TestPinnedFileOutlastsItsBuild(t *testing.T) {
 		r, first := start(t, rand.Text)
 		r.build()
 		want := map[bool]string{false: r.text(), true: first}[hostsHave]
-		r.Pin(func(word string) bool { return hostsHave && word == first })
+		r.Pin(Hosts{Have: func(word string) bool { return hostsHave && word == first }})
 		r.Keep(func() []string { return []string{r.path} })
 		r.build()
 		r.expect(want)
+	}
+}
+
+func TestFileThatNoHostDependsOnStays(t *testing.T) {
+	r, first := start(t, rand.Text)
+	r.hosts.Name = never
+	r.build()
+	r.expect(r.text())
+	r.hosts.Have = func(word string) bool { return word == first }
+	r.expect(first)
+}
+
+func TestStateThatABuildHasReadStays(t *testing.T) {
+	r, _ := start(t, rand.Text)
+	r.content = func() string { return rand.Text() + " follows " + r.text() }
+	r.build()
+	r.expect(r.text(), r.path)
+}
+
+func TestRemovedEntryDoesNotComeBack(t *testing.T) {
+	users := " alice bob"
+	r, _ := start(t, func() string { return rand.Text() + users })
+	users = " alice"
+	r.NoteChange()
+	r.build()
+	if left := r.Restore(r.hosts, r.build); len(left) != 1 || strings.Contains(r.text(), "bob") {
+		t.Errorf("the file has %q; left: %q", r.text(), left)
+	}
+}
+
+// A time in seconds, or a status that follows a result.
+func TestSteadyValueStaysAndIsReported(t *testing.T) {
+	for _, pins := range []bool{false, true} {
+		value := "pending"
+		r, _ := start(t, func() string { return value })
+		r.hosts.Have = func(word string) bool { return word == "pending" }
+		value = "deployed"
+		r.build()
+		if pins {
+			r.Pin(r.hosts)
+			r.Keep(func() []string { return nil })
+		} else {
+			r.NoteChange()
+		}
+		r.expect("deployed", r.path)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"os"
+	"slices"
 	"strings"
 	"time"
 	"unicode"
@@ -18,6 +19,7 @@ type file struct {
 	modified   time.Time
 
 	mayBeOutdated bool // see [Guard.NoteChange]
+	wasRead       bool // perhaps, during a build and before that has written it
 	pinned        bool
 }
 
@@ -36,44 +38,52 @@ func (f *file) wasWrittenAgain(path string) bool {
 	return err == nil && !info.ModTime().Equal(f.modified)
 }
 
-func wordsOf(content []byte) map[string]bool {
-	words := map[string]bool{}
-	for word := range bytes.FieldsFuncSeq(content, func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(`"',:;=@`, r) }) {
-		words[string(word)] = true
-	}
-	return words
+func wordsOf(content []byte) []string {
+	return strings.FieldsFunc(string(content), func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(`"',:;=@`, r) })
 }
 
-func (f *file) lostWords() (lost []string) {
-	now := wordsOf(f.seen)
-	for word := range wordsOf(f.kept) {
-		if !now[word] {
-			lost = append(lost, word)
+// hasLostValue reports whether the hosts have a word that the file no longer has.
+func (f *file) hasLostValue(hosts Hosts) bool {
+	const shortestValue = 6
+	now := map[string]bool{}
+	for _, word := range wordsOf(f.seen) {
+		now[word] = true
+	}
+	return slices.ContainsFunc(wordsOf(f.kept), func(word string) bool { return len(word) >= shortestValue && !now[word] && hosts.Have(word) })
+}
+
+// variesOnly reports whether the latest build differs from the running one only where it differs from another too.
+func (f *file) variesOnly(other []byte) bool {
+	kept, seen, others := wordsOf(f.kept), wordsOf(f.seen), wordsOf(other)
+	if len(kept) != len(seen) || len(others) != len(seen) || bytes.Equal(f.seen, other) {
+		return false
+	}
+	for i, word := range seen {
+		if word != kept[i] && word == others[i] {
+			return false
 		}
 	}
-	return lost
+	return true
 }
 
-// sharesNewWord reports whether the latest build agrees with another on a word that the running one has not written.
-func (f *file) sharesNewWord(other []byte) bool {
-	old, others := wordsOf(f.kept), wordsOf(other)
-	for word := range wordsOf(f.seen) {
-		if others[word] && !old[word] {
-			return true
-		}
-	}
-	return other != nil && bytes.Equal(other, f.seen)
-}
-
+// restore writes in place, so the file keeps its mode and links, and needs no free space.
 func (f *file) restore(path string) error {
-	if mayBeDatabase(f.seen) {
-		return errors.New("another program may have it open")
+	if f.wasRead || mayBeDatabase(f.seen) {
+		return errors.New("another program may depend on its content")
 	}
-	err := os.WriteFile(path, f.kept, 0o600) // it exists, and so keeps its mode
+	out, err := os.OpenFile(path, os.O_WRONLY, 0)
 	if err != nil {
 		return err
 	}
-	f.seen = f.kept
+	_, err = out.Write(f.kept)
+	if err == nil {
+		err = out.Truncate(int64(len(f.kept)))
+	}
+	err = errors.Join(err, out.Close())
+	if err != nil {
+		return err
+	}
+	f.seen, f.mayBeOutdated = f.kept, false
 	return os.Chtimes(path, time.Time{}, f.modified)
 }
 
