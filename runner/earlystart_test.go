@@ -121,6 +121,62 @@ func TestStartWithAnUnreadUnitFileDoesNotCount(t *testing.T) {
 	}
 }
 
+func TestStartInAnEarlierStageWaitsForThePendingScript(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a")
+	l.write("a", "unit", "1\n")
+	site := recipe(func(p *recipes.Play) error {
+		p.Stage("install", p.Inventory.Hosts(), asRole(func(h *recipes.Host) { h.DoThen(l.word("a", "unit", "1"), l.restartOfAStartedUnit(h)) }))
+		p.Stage("configure", p.Inventory.Hosts(), asRole(func(h *recipes.Host) {
+			generate := h.Handler("generate", action{Name: "generate", Log: l.path("a", "log"), Unless: l.path("a", "broken")})
+			h.DoThen(l.word("a", "source", "1"), generate, l.restartOfAStartedUnit(h))
+		}))
+		return nil
+	})
+	l.write("a", "broken", "")
+	_, err := l.apply(t.Context(), runner.Options{}, site)
+	if err == nil {
+		t.Fatal("the first run has succeeded")
+	}
+	l.remove("a", "broken")
+	_, err = l.apply(t.Context(), runner.Options{}, site)
+	l.expectLog("generate\nrestart\n", err)
+}
+
+// rebooting never gets a new boot ID, so it fails if it runs.
+type rebooting struct{ action }
+
+func (rebooting) Reboots() time.Duration { return time.Millisecond }
+
+func TestRebootThatFollowsAHandlerInYAML(t *testing.T) {
+	t.Parallel()
+	for failing, want := range map[string]string{"generate": "generate\nreboot\n", "reboot": "generate\n"} { // an interrupted one is not repeated
+		l := newLab(t, "a")
+		site := recipe(func(p *recipes.Play) error {
+			return p.On("all", asRole(func(h *recipes.Host) {
+				step := func(name string) action {
+					return action{Name: name, Log: l.path("a", "log"), Unless: l.path("a", name)}
+				}
+				generate := playbook.Handler(h, fmt.Sprintf("{name: generate, shell: %q}", step("generate").Do()))
+				reboot := step("reboot")
+				reboot.Since = `[ -n "$owed_at" ] && ` + sh.Cmd("test", "-e", l.path("a", "booted"))
+				h.DoThen(l.word("a", "source", "1"), generate, h.Handler("reboot", rebooting{reboot}))
+			}))
+		})
+		l.write("a", failing, "")
+		_, err := l.apply(t.Context(), runner.Options{}, site)
+		if err == nil {
+			t.Fatal("the first run has succeeded")
+		}
+		l.remove("a", failing)
+		l.write("a", "booted", "")
+		_, err = l.apply(t.Context(), runner.Options{}, site)
+		if got := l.read("a", "log"); got != want || err != nil && failing == "reboot" {
+			t.Errorf("after a failure of %s, the log is %q; error: %v", failing, got, err)
+		}
+	}
+}
+
 func TestRebootBeforeAnEarlierHandlerDoesNotCount(t *testing.T) {
 	t.Parallel()
 	m := newMachine(t)

@@ -319,3 +319,68 @@ func TestFirstOfTwoEqualUpdatesLeavesABrokenHostDrained(t *testing.T) {
 		}
 	}
 }
+
+func TestPendingHandlerRunsOnceItHasNoRollingUpdate(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a")
+	s := service{l: l}
+	site := func(restart func(*recipes.Host) *recipes.Handler) recipe {
+		return func(p *recipes.Play) error {
+			var test recipes.Step
+			p.Stage("configure", p.Inventory.Hosts(), asRole(func(h *recipes.Host) {
+				h.Task(l.word("a", "conf", "good")).Notify(restart(h))
+				test = h.Task(command.Read{Name: "test", Script: "! " + sh.Cmd("grep", "-qsx", "test", l.path("a", "broken"))})
+			}))
+			p.Result(test)
+			return nil
+		}
+	}
+	l.write("a", "broken", "test\n")
+	_, err := l.apply(t.Context(), runner.Options{}, site(s.rollingRestart))
+	if err == nil {
+		t.Fatal("the first run has succeeded")
+	}
+	l.write("a", "broken", "")
+	_, err = l.apply(t.Context(), runner.Options{}, site(s.restart))
+	l.expectLog("restart\n", err)
+}
+
+// A failed restart of the second stage leaves a drained. The first stage then has work for b, so it puts a back into service.
+func TestHostIsNotUndrainedWithoutItsPendingRestart(t *testing.T) {
+	t.Parallel()
+	for _, way := range []string{"apply", "plan"} {
+		l := newLab(t, "a", "b")
+		l.write("a", "unit", "1\n")
+		l.write("b", "unit", "1\n")
+		site := func(unitOfB, conf string) recipe {
+			stage := func(name string, words map[string]string) recipes.Role {
+				return asRole(func(h *recipes.Host) {
+					restart := h.Handler("restart", action{Name: "restart", Log: l.path(h.Name, "log"), Unless: l.path(h.Name, "broken")})
+					logs := func(word string) []tasks.Task {
+						return []tasks.Task{command.Run{Name: word, Script: action{Name: word, Log: l.path(h.Name, "log")}.Do()}}
+					}
+					restart.Rolling = &recipes.Rolling{Name: "web", Before: logs("drain"), After: logs("undrain")}
+					h.Task(l.word(h.Name, name, words[h.Name])).Notify(restart)
+				})
+			}
+			return func(p *recipes.Play) error {
+				p.Stage("install", p.Inventory.Hosts(), stage("unit", map[string]string{"a": "1", "b": unitOfB}))
+				p.Stage("configure", p.Inventory.Hosts(), stage("conf", map[string]string{"a": conf, "b": conf}))
+				return nil
+			}
+		}
+		l.write("a", "broken", "")
+		_, err := l.apply(t.Context(), runner.Options{}, site("1", "old"))
+		if err == nil {
+			t.Fatal("the first run has succeeded")
+		}
+		l.remove("a", "broken")
+		l.write("a", "log", "")
+		if way == "plan" {
+			err = l.applyPlan(l.planned(site("2", "new")), site("2", "new"))
+		} else {
+			_, err = l.apply(t.Context(), runner.Options{}, site("2", "new"))
+		}
+		l.expectLog(strings.Repeat("drain\nrestart\nundrain\n", 2), err)
+	}
+}

@@ -34,7 +34,10 @@ func (it *item) mayHaveStartedEarly() bool {
 			return true
 		}
 		for _, other := range cause.notify {
-			completesChange := func(place *item) bool { return place.runsScriptOf(other) && (wasInterrupted || place.hasRunOrIsDue()) }
+			completesChange := func(place *item) bool {
+				mayRunUnseen := place.marker() == nil && it.leftBehind() == nil // in YAML, and with changed_when
+				return place.runsScriptOf(other) && (wasInterrupted || mayRunUnseen || place.hasRunOrIsDue(other))
+			}
 			if slices.ContainsFunc(earlier, completesChange) {
 				return true
 			}
@@ -65,10 +68,14 @@ func isDaemonReload(m program.Marker) bool {
 	return is
 }
 
-// hasRunOrIsDue takes a handler in YAML for one that has run.
-func (it *item) hasRunOrIsDue() bool {
-	if it.marker() == nil || it.result.Changed {
+// hasRunOrIsDue takes the marker of the item, which a handler in YAML does not have itself.
+func (it *item) hasRunOrIsDue(m program.Marker) bool {
+	if it.result.Changed {
 		return true
+	}
+	if it.marker() == nil {
+		_, wasPending := it.host.handlers.found[m.Name]
+		return wasPending || it.host.markers.pending[m.Name]
 	}
 	return !it.reported && it.probed() && it.host.markers.output(it) == program.Pending
 }

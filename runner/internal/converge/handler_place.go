@@ -40,7 +40,7 @@ func (it *item) hasBetterPlace(origin program.Origin) bool {
 	if own < 0 {
 		return false
 	}
-	if origin.Rolling && !it.rolls && it.precedesItsUpdate(all[own:]) {
+	if origin.Rolling && !it.rolls && it.precedesItsUpdate(all[own:], origin) {
 		return true
 	}
 	cause := slices.IndexFunc(all, func(other *item) bool { return other.notifies(name) && other.originTitle() == origin.Task })
@@ -58,7 +58,7 @@ func (it *item) hasBetterPlace(origin program.Origin) bool {
 	if it.rolls && !place.rolls {
 		return false
 	}
-	if place.awaitsItsTurn() {
+	if place.awaitsItsTurn() || all[cause].hasPendingScript(all[cause:cause+distance]) {
 		return true
 	}
 	isUrgent := func(other *item) bool { return (other.notifies(name) || other.silent()) && other.differsNow() }
@@ -70,16 +70,25 @@ func (it *item) hasBetterPlace(origin program.Origin) bool {
 	return place.rolls && !it.rolls || slices.ContainsFunc(beforePlace, isUrgent)
 }
 
+// hasPendingScript reports whether the task notifies one of some handlers that runs a script, and is pending.
+func (it *item) hasPendingScript(among []*item) bool {
+	return slices.ContainsFunc(it.notify, func(m program.Marker) bool {
+		_, isPending := it.host.handlers.found[m.Name]
+		return isPending && slices.ContainsFunc(among, func(place *item) bool { return place.runsScriptOf(m) })
+	})
+}
+
 // precedesItsUpdate reports whether a later place of the handler is a rolling update that has yet to begin on the
-// host. If the play still waits for a result, that place may be missing.
-func (it *item) precedesItsUpdate(later []*item) bool {
+// host. If the play still waits for a result, the stage of that place may be missing.
+func (it *item) precedesItsUpdate(later []*item, origin program.Origin) bool {
 	h, name := it.host, it.marker().Name
 	i := slices.IndexFunc(later, func(other *item) bool { return other.rolls && other.handles(name) })
 	if i >= 0 {
 		return later[i].awaitsItsTurn()
 	}
 	isUpdate := func(r program.Record) bool { return strings.HasPrefix(r.Name, program.UpdatePrefix) }
-	return h.fleet.keepsResults && !slices.ContainsFunc(byName(h.handlers.found), isUpdate)
+	hasStage := slices.ContainsFunc(h.parts, func(p *Part) bool { return !p.withdrawn && h.handlers.hide(p.Stage) == origin.Stage })
+	return h.fleet.keepsResults && !hasStage && !slices.ContainsFunc(byName(h.handlers.found), isUpdate)
 }
 
 // rollsHandler reports whether a stage runs a handler in a rolling update.

@@ -74,6 +74,9 @@ func (u *Update) probe(ctx context.Context) error {
 	u.Changes = !complete || differ(u.known)
 	u.Resumed = differ(p.marker)
 	u.OfLaterStage = u.Resumed && !u.Changes && p.belongsToLaterStage()
+	if !u.OfLaterStage {
+		u.takeWaitingHandlers()
+	}
 	if !u.due() {
 		u.reportInSync()
 		reportAll(p.marker, report.OK, nil)
@@ -187,6 +190,7 @@ func (u *Update) askRank(ctx context.Context) error {
 
 // Apply updates a host that is in service: Before, the work, After and Gate.
 func (u *Update) Apply(ctx context.Context) {
+	u.takeWaitingHandlers()
 	if due := u.confirm(ctx); !due {
 		return
 	}
@@ -280,7 +284,7 @@ func (u *Update) finish(ctx context.Context) {
 // that has stopped: other hosts have failed, so clients need this one. The gate stays
 // pending.
 func (u *Update) Undrain(ctx context.Context) {
-	if u.Resumed && !u.Changes {
+	if u.Resumed && !u.Changes && len(u.waitingHandlers()) == 0 {
 		u.host.do(ctx, u.part.after)
 	}
 }
@@ -288,6 +292,7 @@ func (u *Update) Undrain(ctx context.Context) {
 // StartIdle does the work of an idle host, without Before. Such a host needs no gate,
 // unless it is idle because an earlier update broke it.
 func (u *Update) StartIdle(ctx context.Context) {
+	u.takeWaitingHandlers()
 	if p := u.part; !u.Resumed && len(p.marker) > 0 {
 		for _, it := range descendants(p.work) {
 			it.notify = slices.DeleteFunc(it.notify, program.Marker.IsUpdate)
@@ -326,6 +331,9 @@ func (u *Update) check(ctx context.Context) {
 	}
 	if drains {
 		h.do(ctx, p.before)
+	}
+	if u.OfLaterStage {
+		u.reportWaitingHandlers()
 	}
 	if idle {
 		u.StartIdle(ctx)

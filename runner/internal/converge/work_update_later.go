@@ -50,4 +50,24 @@ func (u *Update) Postpone(ctx context.Context) {
 	}
 }
 
+// waitingHandlers returns those of a resumed update that stay pending for a later place.
+func (u *Update) waitingHandlers() []*item {
+	return slices.DeleteFunc(descendants(u.part.work), func(it *item) bool { return !u.Resumed || it.reported || !it.waitsForCause() })
+}
+
+// takeWaitingHandlers makes them run here, since the host is about to go back into service and may be down without them.
+func (u *Update) takeWaitingHandlers() {
+	for _, it := range u.waitingHandlers() {
+		it.precedesCause = new(false)
+		u.Changes = true
+	}
+}
+
+// reportWaitingHandlers is for a check, which does not know whether the update will be postponed.
+func (u *Update) reportWaitingHandlers() {
+	if waiting := u.waitingHandlers(); len(waiting) > 0 {
+		reportAll(slices.Concat(u.part.before, waiting), report.Waiting, errIfOthersWork)
+	}
+}
+
 var errIfOthersWork = errors.New("needed only if this stage has work for another host; otherwise the stage that has begun the update ends it")
