@@ -9,9 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	effects "github.com/hrun-dev/hrun/internal/effect"
-	"github.com/hrun-dev/hrun/internal/effect/footprint"
 	"github.com/hrun-dev/hrun/internal/hostrecord/prune"
-	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
 )
@@ -188,30 +186,6 @@ func (d describer) mayManage(t *project.Task, n naming) {
 		d.to.Need(effects.Resource{Kind: effects.Path, Name: place})
 		if !isShallow || n.unknown {
 			d.to.MayManage(place)
-		}
-	}
-}
-
-// needSources keeps the other files that a call would name: the target of a link, the source of a copy, and those of a command.
-func (d describer) needSources(t *project.Task, sc *scope, locals *jinja.Dict) {
-	isCommand := slices.Contains([]string{"command", "shell", "raw"}, t.Module)
-	for _, args := range t.Args {
-		for _, e := range args.Pairs {
-			isScript := isCommand && (e.Key == project.FreeForm || e.Key == "cmd")
-			if !isScript && e.Key != "src" && e.Key != "sysctl_file" {
-				continue
-			}
-			text, err := inertVariables(d.walker, sc, locals).Text(e.Value)
-			if err != nil {
-				continue
-			}
-			named := []effects.Resource{{Kind: effects.Path, Name: text}}
-			if isScript {
-				named = footprint.In("", text).Reads
-			}
-			for _, r := range named {
-				d.to.Need(r)
-			}
 		}
 	}
 }

@@ -119,10 +119,16 @@ func inertVariables(w *walker, sc *scope, locals *jinja.Dict) *vars.View {
 
 var templateParts = lazyregexp.New(`(?s)\{\{.*?\}\}|\{[%#].*`)
 
-// patternOf returns a path with a wildcard for each expression that cannot be evaluated. It returns none
-// unless the path starts at the root.
-func patternOf(view *vars.View, template value.Node) []string {
-	pattern := templateParts().ReplaceAllStringFunc(template.Text, func(part string) string {
+// partialText evaluates a template, with a wildcard for each expression that cannot be evaluated.
+func partialText(view *vars.View, template value.Node) string {
+	if template.Text == "" {
+		return ""
+	}
+	whole, err := view.Text(template)
+	if err == nil {
+		return whole
+	}
+	return templateParts().ReplaceAllStringFunc(template.Text, func(part string) string {
 		expression := template
 		expression.Text = part
 		text, err := view.Text(expression)
@@ -131,6 +137,11 @@ func patternOf(view *vars.View, template value.Node) []string {
 		}
 		return text
 	})
+}
+
+// patternOf returns the [partialText] of a path, or none unless that starts at the root.
+func patternOf(view *vars.View, template value.Node) []string {
+	pattern := partialText(view, template)
 	if !strings.HasPrefix(pattern, "/") {
 		return nil
 	}

@@ -72,10 +72,7 @@ func (d describer) unreached(t *project.Task, outer *scope) {
 }
 
 func onlyRemoves(t *project.Task) bool {
-	return t.Module == "file" && slices.ContainsFunc(t.Args, func(args value.Node) bool {
-		state, has := args.Get("state")
-		return has && state.Text == "absent"
-	})
+	return t.Module == "file" && argumentOf(t, "state").Text == "absent"
 }
 
 // isPathOf reports whether a parameter may name a file on the host. An empty one is a template of several.
