@@ -134,10 +134,10 @@ func (f *repeatedFile) mayBeRestore(call int) bool {
 	return false
 }
 
-// isEditedAfter ignores a change of attributes, work tagged [Never], and the edits of another content that the file gets later.
+// isEditedAfter ignores work tagged [Never], and the edits of another content that the file gets later.
 func (f *repeatedFile) isEditedAfter(call int) bool {
 	for i := call + 1; i < len(f.work) && !f.replaces(i, call); i++ {
-		if f.isEdit(i) && f.targets[i].Kind != "attributes of" && !slices.Contains(slices.Concat(f.work[i].tags...), Never) {
+		if f.isEdit(i) && !slices.Contains(slices.Concat(f.work[i].tags...), Never) {
 			return true
 		}
 	}

@@ -70,7 +70,7 @@ func buildLetters(t *testing.T, calls string) *recipes.Stage {
 }
 
 func TestDroppedCallThatMayBeARestoreGetsAWarning(t *testing.T) {
-	for calls, want := range map[string]int{"A1sa2": 1, "A1sA2sA3": 1, "A1A2": 0, "A1oA2": 0, "A1sa": 0} {
+	for calls, want := range map[string]int{"A1sa2": 1, "A1sam": 1, "A1sA2sA3": 1, "A1A2": 0, "A1oA2": 0, "A1sa": 0} {
 		warnings := strings.Join(buildLetters(t, calls).Play().Warnings, "\n")
 		if strings.Count(warnings, "is not applied again") != want {
 			t.Errorf("%s: the warnings are %q", calls, warnings)
@@ -98,7 +98,7 @@ func TestDoKeepsTheEditsOfAFile(t *testing.T) {
 		"As1a":       "As1A",
 		"A1sa":       "A1sA",
 		"A1sA":       "A1sA",
-		"A1sam":      "A1sAm",
+		"A1sA2sam":   "A1s2sm",
 		"A1saB2":     "A1sAB2",
 		"A1saA2sa":   "A1sA2sA",
 		"A1sA2sA3sa": "A1sA2sA3sA",
