@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -73,7 +74,11 @@ func TestSavedValueIsTheOneThatHostsGet(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			a := newArtifact(t, func(a *artifact, p *recipes.Play) error { return stages(a, p, a.draw(a.dir+"/token")) })
-			a.expectNoWarning()
+			result, err := a.client.Apply(t.Context(), a)
+			if err != nil || len(result.Warnings) != 1 {
+				t.Errorf("warnings: %q; error: %v", result.Warnings, err)
+			}
+			a.expectWarning(result, "has put back the content that the hosts get")
 			a.expectFile("token", a.read("out/token"))
 		})
 	}
@@ -91,7 +96,7 @@ func TestFileThatBuildMakesFromANewOneKeepsItsNewContent(t *testing.T) {
 }
 
 func TestTokenThatWorksOnceIsNotPutBack(t *testing.T) {
-	t.Parallel()
+	t.Setenv("TMPDIR", t.TempDir())
 	for _, isSent := range []bool{false, true} {
 		valid := rand.Text()
 		a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
@@ -112,15 +117,27 @@ func TestTokenThatWorksOnceIsNotPutBack(t *testing.T) {
 	}
 }
 
-func TestSavedValueWhoseHashIsSentGetsAWarning(t *testing.T) {
-	t.Parallel()
+func TestSavedValueWhoseHashIsSentGetsACopy(t *testing.T) {
+	copies := t.TempDir()
+	t.Setenv("TMPDIR", copies)
 	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
 		hash := fmt.Sprintf("%x", sha256.Sum256([]byte(a.draw(a.dir+"/password"))))
 		a.locally(p, "build", a.compile(""))
-		return a.onWeb(p, func(h *recipes.Host) { a.sendToken(h, hash) })
+		return a.onWeb(p, func(h *recipes.Host) {
+			h.After(h.Task(a.run("true")), func(h *recipes.Host, _ recipes.Result) error {
+				a.sendToken(h, hash)
+				return nil
+			})
+		})
 	})
 	result, _ := a.client.Apply(t.Context(), a)
-	a.expectWarning(result, "hosts may have other values than that file")
+	a.expectWarning(result, "password, so hosts may have other values than that file")
+	saved := recipes.Must(filepath.Glob(copies + "/hrun-original-*/1"))
+	if len(saved) != 1 {
+		t.Fatalf("the copies are %q", saved)
+	}
+	password := strings.Fields(string(recipes.Must(os.ReadFile(saved[0]))))[1]
+	a.expectFile("out/token", fmt.Sprintf("token: %x\n", sha256.Sum256([]byte(password))))
 }
 
 func TestSavedValueOutOfSightGetsAWarning(t *testing.T) {

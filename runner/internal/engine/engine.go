@@ -122,6 +122,7 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 	}
 	b.endPauses()
 	b.dropAwaiting()
+	b.saved.final = true
 	b.restoreSavedValues(b.buildWhole)
 	b.restoreAtEnd()
 	b.restoreSavedValues(func() {}) // another build would reset the results again

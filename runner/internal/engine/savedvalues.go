@@ -2,28 +2,31 @@ package engine
 
 import (
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
+	"unicode"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/internal/program/writeback"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/engine/buildwrites"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 // A recipe may draw a value in Build, save it in a local file, and send it to its hosts.
 //
-// Invariant: at the start of each stage and at the end of the run, such a file has the value that the hosts get.
-// If the guard cannot restore it, or finds no file although the source writes one, the run warns.
+// Invariant: the run warns if another build has replaced such a file, or if the guard finds none although the source
+// writes one. Where that is safe, the file has the hosts' value at the start of each stage and at the end of the run.
 
 // savedValues is what a run knows of those files.
 type savedValues struct {
 	buildwrites.Guard
 	running, latest *recipes.Play // of the whole builds; may be nil
+	final           bool          // the stages have ended
 	warned          bool
 }
 
@@ -52,10 +55,20 @@ func (b *builder) hosts() buildwrites.Hosts {
 	return buildwrites.Hosts{
 		Have: func(word string) bool { return hasText(steps(), word) },
 		Name: func(path string) bool {
-			name := regexp.MustCompile(`(^|[^\w.-])` + regexp.QuoteMeta(strings.ToValidUTF8(filepath.Base(path), "?")) + `($|[^\w./-])`)
-			return slices.ContainsFunc(steps(), func(s stepid.Step) bool { return slices.ContainsFunc(s.Texts, name.MatchString) })
+			return slices.ContainsFunc(steps(), func(s stepid.Step) bool { return namesFile(s, path) })
 		},
+		Final: b.saved.final,
 	}
+}
+
+// namesFile reports whether a step has the path, or is a script with the file's name.
+func namesFile(s stepid.Step, path string) bool {
+	task, _ := s.FileUse.Task.(tasks.Task)
+	isScript := task != nil && localuse.IsScript(task)
+	isSeparator := func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(`/"'<>|&;()=`, r) }
+	return slices.ContainsFunc(s.Texts, func(text string) bool {
+		return text == path || isScript && slices.Contains(strings.FieldsFunc(text, isSeparator), filepath.Base(path))
+	})
 }
 
 // stepsThatRan includes those that functions of After have added.
@@ -86,8 +99,13 @@ func localPaths(play *recipes.Play) []string {
 
 // restoreSavedValues follows builds that do not run. See [buildwrites.Guard.Restore] for buildAgain.
 func (b *builder) restoreSavedValues(buildAgain func()) {
-	for _, path := range b.saved.Restore(b.hosts(), buildAgain) {
-		b.run.events.Warn(warning.LocalFile.Labelf("another Build has overwritten %s, so hosts may have other values than that file; %s", path, saveHint))
+	restored, left := b.saved.Restore(b.hosts(), buildAgain)
+	for _, path := range restored {
+		b.run.events.Warn(warning.LocalFile.Labelf("another Build has overwritten %s, and hrun has put back the content that the hosts get; %s", path, saveHint))
+	}
+	for _, f := range left {
+		b.run.events.Warn(warning.LocalFile.Labelf("another Build has overwritten %s, so hosts may have other values than that file; %s, and may hold secrets; %s",
+			f.Path, writeback.SaveTexts([]string{f.Content}), saveHint))
 	}
 	if !b.saved.warned && b.mayHaveLostValue() {
 		b.saved.warned = true
@@ -95,8 +113,8 @@ func (b *builder) restoreSavedValues(buildAgain func()) {
 	}
 }
 
-// mayHaveLostValue reports whether the steps vary, and a build has overwritten a file that none is seen to depend on, or
-// may have done so where the guard does not look.
+// mayHaveLostValue reports whether the steps vary, and a build has overwritten a file that it also reads, or may have
+// overwritten one where the guard does not look.
 func (b *builder) mayHaveLostValue() bool {
 	s := &b.saved
 	other := s.latest
@@ -106,7 +124,7 @@ func (b *builder) mayHaveLostValue() bool {
 	if s.running == nil || other == nil || other == s.running {
 		return false
 	}
-	if len(s.Overwritten()) == 0 && (!s.FoundNothing() || !program.OutlineOf(s.running.Context()).Overwrites()) {
+	if !s.HasChangedState() && (!s.FoundNothing() || !program.OutlineOf(s.running.Context()).Overwrites()) {
 		return false
 	}
 	then, now := allSteps(s.running), allSteps(other)

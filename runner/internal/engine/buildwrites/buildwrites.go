@@ -41,6 +41,8 @@ type Guard struct {
 type Hosts struct {
 	Have func(word string) bool
 	Name func(path string) bool
+
+	Final bool // no more will be added, so a file that they may depend on in other ways is reported
 }
 
 type build struct {
@@ -90,7 +92,7 @@ func (g *Guard) Forget() { g.roots, g.files = nil, nil }
 
 // Pin keeps the content of the files that have lost a word which the hosts have, whichever build runs.
 func (g *Guard) Pin(hosts Hosts) {
-	for _, path := range g.Overwritten() {
+	for _, path := range g.overwritten() {
 		f := g.files[path]
 		f.pinned = f.pinned || f.hasLostValue(hosts)
 	}
@@ -110,6 +112,11 @@ func (g *Guard) doubtAll() {
 
 // FoundNothing reports whether the running build has written something, but no other was seen to write one of its files.
 func (g *Guard) FoundNothing() bool { return g.searched && !g.found }
+
+// HasChangedState reports whether a build has overwritten a file whose old content was read.
+func (g *Guard) HasChangedState() bool {
+	return slices.ContainsFunc(g.overwritten(), func(path string) bool { return g.files[path].wasRead })
+}
 
 func (g *Guard) find() {
 	roots := g.roots
@@ -137,8 +144,8 @@ func (g *Guard) forgetChanged() {
 	maps.DeleteFunc(g.files, func(path string, f *file) bool { return !bytes.Equal(read(path), f.seen) })
 }
 
-// Overwritten returns the sorted paths whose content a build has replaced. A log only grows, and so does not count.
-func (g *Guard) Overwritten() (paths []string) {
+// overwritten returns the sorted paths whose content a build has replaced. A log only grows, and so does not count.
+func (g *Guard) overwritten() (paths []string) {
 	for path, f := range g.files {
 		if f.seen != nil && !bytes.HasPrefix(f.seen, f.kept) {
 			paths = append(paths, path)
@@ -148,19 +155,23 @@ func (g *Guard) Overwritten() (paths []string) {
 	return paths
 }
 
-// Restore gives the files that the hosts depend on the content that the running build has written. It returns the paths
-// of those that it has had to leave with another value. To tell a new value from a new input, it may call buildAgain,
+// Lost is a file with the content that the running build has written.
+type Lost struct{ Path, Content string }
+
+// Restore gives the files that the hosts depend on the content that the running build has written. It returns their paths,
+// and the files that it has had to leave with another value. To tell a new value from a new input, it may call buildAgain,
 // which must call [Guard.Build] or do nothing.
-func (g *Guard) Restore(hosts Hosts, buildAgain func()) (left []string) {
+func (g *Guard) Restore(hosts Hosts, buildAgain func()) (restored []string, left []Lost) {
 	first := map[string][]byte{}
-	for _, path := range g.Overwritten() {
+	for _, path := range g.overwritten() {
 		f := g.files[path]
-		if hosts.Name(path) || f.hasLostValue(hosts) {
+		f.isUsed = f.isUsed || hosts.Name(path) || f.hasLostValue(hosts)
+		if f.isUsed || hosts.Final && !f.wasRead {
 			first[path] = f.seen
 		}
 	}
 	if len(first) == 0 {
-		return nil
+		return nil, nil
 	}
 	needsSecond := func(path string) bool { return g.files[path].mayBeOutdated && !g.files[path].wasRead }
 	if slices.ContainsFunc(slices.Collect(maps.Keys(first)), needsSecond) {
@@ -168,20 +179,21 @@ func (g *Guard) Restore(hosts Hosts, buildAgain func()) (left []string) {
 	}
 	time.Sleep(quiet)
 	g.forgetChanged()
-	for _, path := range g.Overwritten() {
+	for _, path := range g.overwritten() {
 		f := g.files[path]
 		if first[path] == nil {
 			continue
 		}
 		hasNewInput := f.mayBeOutdated && !f.variesOnly(first[path])
-		if !hasNewInput && f.restore(path) == nil {
+		if f.isUsed && !hasNewInput && f.restore(path) == nil {
+			restored = append(restored, path)
 			continue
 		}
 		isSteady := !f.wasRead && hasNewInput && bytes.Equal(f.seen, first[path])
 		if !isSteady || f.hasLostValue(hosts) {
-			left = append(left, path)
+			left = append(left, Lost{path, string(f.kept)})
 		}
 		delete(g.files, path)
 	}
-	return left
+	return restored, left
 }

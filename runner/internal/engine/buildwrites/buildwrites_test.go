@@ -42,7 +42,11 @@ func (r *recipe) text() string { return string(read(r.path)) }
 
 func (r *recipe) expect(text string, left ...string) {
 	r.t.Helper()
-	got := r.Restore(r.hosts, r.build)
+	var got []string
+	_, lost := r.Restore(r.hosts, r.build)
+	for _, f := range lost {
+		got = append(got, f.Path)
+	}
 	if !slices.Equal(got, left) || r.text() != text {
 		r.t.Errorf("the file has %.40q, want %.40q; left: %q", r.text(), text, got)
 	}
@@ -89,7 +93,7 @@ func TestNewInputBesideARandomValueIsReported(t *testing.T) {
 	version = "2"
 	r.NoteChange()
 	r.build()
-	if left := r.Restore(r.hosts, r.build); len(left) != 1 || !strings.HasPrefix(r.text(), "version=2") {
+	if _, left := r.Restore(r.hosts, r.build); len(left) != 1 || !strings.HasPrefix(r.text(), "version=2") {
 		t.Errorf("the file has %q; left: %q", r.text(), left)
 	}
 }
@@ -97,7 +101,7 @@ func TestNewInputBesideARandomValueIsReported(t *testing.T) {
 func TestDatabaseIsLeftAlone(t *testing.T) {
 	r, first := start(t, func() string { return (rand.Text() + strings.Repeat("\x00", 4096))[:4096] })
 	r.build()
-	if left := r.Restore(r.hosts, r.build); len(left) != 1 || r.text() == first {
+	if _, left := r.Restore(r.hosts, r.build); len(left) != 1 || r.text() == first {
 		t.Errorf("the file was restored; left: %q", left)
 	}
 }
@@ -136,7 +140,7 @@ func TestRemovedEntryDoesNotComeBack(t *testing.T) {
 	users = " alice"
 	r.NoteChange()
 	r.build()
-	if left := r.Restore(r.hosts, r.build); len(left) != 1 || strings.Contains(r.text(), "bob") {
+	if _, left := r.Restore(r.hosts, r.build); len(left) != 1 || strings.Contains(r.text(), "bob") {
 		t.Errorf("the file has %q; left: %q", r.text(), left)
 	}
 }
@@ -156,5 +160,19 @@ func TestSteadyValueStaysAndIsReported(t *testing.T) {
 			r.NoteChange()
 		}
 		r.expect("deployed", r.path)
+	}
+}
+
+func TestUnusedFileIsReportedAtTheEndIfItVaries(t *testing.T) {
+	for _, varies := range []bool{false, true} {
+		version := "1"
+		r, first := start(t, func() string { return version + map[bool]string{true: rand.Text()}[varies] })
+		r.hosts = Hosts{Have: never, Name: never, Final: true}
+		version = "2"
+		r.NoteChange()
+		r.build()
+		if _, left := r.Restore(r.hosts, r.build); (len(left) > 0) != varies || r.text() == first {
+			t.Errorf("the file has %q; left: %q", r.text(), left)
+		}
 	}
 }

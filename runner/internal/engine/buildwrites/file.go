@@ -20,6 +20,7 @@ type file struct {
 
 	mayBeOutdated bool // see [Guard.NoteChange]
 	wasRead       bool // perhaps, during a build and before that has written it
+	isUsed        bool // a step names it, or has one of its values
 	pinned        bool
 }
 
