@@ -79,7 +79,7 @@ func TestPendingHandlerWithSeveralPlaces(t *testing.T) {
 	}{
 		"follows pending work":         {plain, "migrate", "good", "1", "migrate\nrestart\n"},
 		"follows a correction":         {plain, "", "bad", "1", "migrate\nrestart\n"},
-		"runs early if notified again": {plain, "migrate", "good", "2", "restart\nmigrate\n"},
+		"runs early if notified again": {plain, "migrate", "good", "2", "restart\nmigrate\nrestart\n"},
 		"runs early for an early task": {plain, "restart", "good", "1", "restart\nmigrate\nrestart\n"},
 		"stays in its rolling update":  {[]string{"rolling"}, "drain", "good", "1", "drain\nrestart\nundrain\n"},
 	} {
@@ -382,5 +382,91 @@ func TestHostIsNotUndrainedWithoutItsPendingRestart(t *testing.T) {
 			_, err = l.apply(t.Context(), runner.Options{}, site("2", "new"))
 		}
 		l.expectLog(strings.Repeat("drain\nrestart\nundrain\n", 2), err)
+	}
+}
+
+func TestPendingHandlerWaitsForAStageOfTheSameName(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a")
+	l.write("a", "unit", "1\n")
+	s := service{l: l, unit: "1"}
+	site := recipe(func(p *recipes.Play) error {
+		var version recipes.Step
+		err := p.On("all", asRole(s.install), asRole(func(h *recipes.Host) { version = h.Task(command.Read{Name: "version", Script: "echo 1"}) }))
+		if _, known := p.Result(version); !known {
+			return err
+		}
+		return p.On("all", asRole(func(h *recipes.Host) {
+			h.Task(l.word("a", "conf", "good")).Notify(s.rollingRestart(h))
+			h.Task(command.Read{Name: "test", Script: "! " + sh.Cmd("grep", "-qsx", "test", l.path("a", "broken"))})
+		}))
+	})
+	l.write("a", "broken", "test\n")
+	_, err := l.apply(t.Context(), runner.Options{}, site)
+	if err == nil {
+		t.Fatal("the first run has succeeded")
+	}
+	l.write("a", "broken", "")
+	_, err = l.apply(t.Context(), runner.Options{}, site)
+	l.expectLog("drain\nrestart\nundrain\n", err)
+}
+
+// The service is down, and a task needs it before the pending work. That task may also fail once.
+func TestHandlerThatRunsEarlyRunsAgainAfterPendingWork(t *testing.T) {
+	t.Parallel()
+	for _, shape := range []string{"IfChanged", "a handler", "beside YAML"} {
+		for _, way := range []string{"apply", "plan", "after another failure"} {
+			t.Run(shape+"/"+way, func(t *testing.T) {
+				t.Parallel()
+				l := newLab(t, "a")
+				l.write("a", "unit", "1\n")
+				s := service{l, "1", "good", shape}
+				site := recipe(func(p *recipes.Play) error {
+					restart := func(h *recipes.Host) *recipes.Handler {
+						log := l.path("a", "log")
+						return h.Handler("restart", action{Name: "restart", Log: log, Since: `[ -n "$owed_at" ] && ` + sh.Cmd("grep", "-qs", "restart", log)})
+					}
+					p.Stage("install", p.Inventory.Hosts(), asRole(func(h *recipes.Host) {
+						if shape == "beside YAML" {
+							playbook.Task(h, "debug: {msg: hello}")
+						}
+						h.DoThen(l.word("a", "unit", "1"), restart(h))
+						h.Flush()
+						h.Do(command.Run{Name: "use", Script: s.step("use", "true")})
+					}))
+					p.Stage("configure", p.Inventory.Hosts(), asRole(func(h *recipes.Host) {
+						conf := h.Task(l.word("a", "conf", "good"))
+						if shape == "a handler" {
+							conf.Notify(h.Handler("migrate", command.Action{Script: s.step("migrate", "true")}))
+						} else {
+							h.Task(command.Run{Name: "migrate", Script: s.step("migrate", "true")}).IfChanged(conf)
+						}
+						conf.Notify(restart(h))
+					}))
+					return nil
+				})
+				fail := func(step string) {
+					l.write("a", "log", "")
+					l.write("a", "broken", step+"\n")
+					_, err := l.apply(t.Context(), runner.Options{}, site)
+					if err == nil {
+						t.Fatalf("%s has not failed", step)
+					}
+					l.write("a", "broken", "")
+				}
+				fail("migrate")
+				l.write("a", "log", "")
+				if way == "after another failure" {
+					fail("use")
+				}
+				var err error
+				if way == "plan" {
+					err = l.applyPlan(l.planned(site), site)
+				} else {
+					_, err = l.apply(t.Context(), runner.Options{}, site)
+				}
+				l.expectLog("restart\nuse\nmigrate\nrestart\n", err)
+			})
+		}
 	}
 }

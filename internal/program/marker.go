@@ -206,6 +206,14 @@ func (m Marker) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
+// WithoutRemoval returns the change for [Pending], but with a script that leaves the marker in place.
+func (m Marker) WithoutRemoval(c tasks.Change) tasks.Change {
+	step := c.Steps[0]
+	step.Want, step.Do = "still owed", sh.Subshell(m.Action.Do())
+	c.Steps, c.Always = []tasks.Step{step}, true
+	return c
+}
+
 // Remove returns the script that removes the marker.
 func (m Marker) Remove() sh.Script {
 	script := "rm -f " + pathOf(m.File())

@@ -24,7 +24,7 @@ func (it *item) mayHaveStartedEarly() bool {
 	}
 	all := it.host.workInOrder()
 	earlier := slices.DeleteFunc(all[:max(0, slices.Index(all, it))], func(other *item) bool { return other.stage != it.stage })
-	_, reboots := m.Action.(tasks.Rebooter)
+	reboots := it.reboots()
 	wasInterrupted := it.leftBehind() != nil && !reboots // an interrupted reboot must not be repeated
 	for _, cause := range earlier {
 		if !cause.notifies(m.Name) {

@@ -31,7 +31,11 @@ func (f *markerForecast) add(it *item) {
 		}
 	}
 	if m := it.marker(); m != nil {
-		set(&f.pending, m.Name, false)
+		if it.precedesPendingWork() {
+			delete(f.pending, m.Name)
+		} else {
+			set(&f.pending, m.Name, false)
+		}
 		delete(f.maybe, m.Name)
 	}
 }

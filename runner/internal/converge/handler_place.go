@@ -8,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 // A handler may have several places, at flushes and in stages, but only one marker. If an earlier run has left that
@@ -15,7 +16,8 @@ import (
 //
 // Invariant: a place before the marker's cause leaves it pending if the handler would otherwise skip its rolling
 // update, or come before a correction or a pending task. Unless that update has yet to begin on the host, no task
-// between the place and the cause may have other work, since it might need the service.
+// between the place and the cause may have other work, since it might need the service. See handler_again.go for a
+// place that cannot wait.
 
 // waitsForCause reports whether the item is such a place.
 func (it *item) waitsForCause() bool {
@@ -40,55 +42,58 @@ func (it *item) hasBetterPlace(origin program.Origin) bool {
 	if own < 0 {
 		return false
 	}
-	if origin.Rolling && !it.rolls && it.precedesItsUpdate(all[own:], origin) {
+	cause := causeAmong(all, name, origin)
+	if origin.Rolling && !it.rolls && it.precedesItsUpdate(all[own:], cause < 0) {
 		return true
 	}
-	cause := slices.IndexFunc(all, func(other *item) bool { return other.notifies(name) && other.originTitle() == origin.Task })
-	if cause < 0 { // its title may hold a version
-		cause = slices.IndexFunc(all, func(other *item) bool { return other.notifies(name) && other.originSource() == origin.Source })
-	}
-	if cause <= own {
+	later := placeAfter(all, cause, name)
+	if cause <= own || later < 0 {
 		return false
 	}
-	distance := slices.IndexFunc(all[cause:], func(other *item) bool { return other.handles(name) && !other.lazy && !other.dynamic })
-	if distance < 0 {
-		return false
-	}
-	place := all[cause+distance]
+	place := all[later]
 	if it.rolls && !place.rolls {
 		return false
 	}
-	if place.awaitsItsTurn() || all[cause].hasPendingScript(all[cause:cause+distance]) {
+	if place.awaitsItsTurn() {
 		return true
 	}
 	isUrgent := func(other *item) bool { return (other.notifies(name) || other.silent()) && other.differsNow() }
 	mayNeedService := func(other *item) bool { return !other.isIdle() && !isUrgent(other) }
-	beforeCause, beforePlace := all[own:cause], all[own:cause+distance]
-	if slices.ContainsFunc(beforeCause, mayNeedService) {
+	if slices.ContainsFunc(all[own:cause], mayNeedService) {
 		return false
 	}
-	return place.rolls && !it.rolls || slices.ContainsFunc(beforePlace, isUrgent)
+	return place.rolls && !it.rolls || slices.ContainsFunc(all[own:later], isUrgent) || it.precedesPendingWork()
 }
 
-// hasPendingScript reports whether the task notifies one of some handlers that runs a script, and is pending.
-func (it *item) hasPendingScript(among []*item) bool {
-	return slices.ContainsFunc(it.notify, func(m program.Marker) bool {
-		_, isPending := it.host.handlers.found[m.Name]
-		return isPending && slices.ContainsFunc(among, func(place *item) bool { return place.runsScriptOf(m) })
-	})
+// causeAmong returns the index of the task that has left a handler pending, or -1.
+func causeAmong(all []*item, handler string, origin program.Origin) int {
+	i := slices.IndexFunc(all, func(it *item) bool { return it.notifies(handler) && it.originTitle() == origin.Task })
+	if i < 0 { // its title may hold a version
+		i = slices.IndexFunc(all, func(it *item) bool { return it.notifies(handler) && it.originSource() == origin.Source })
+	}
+	return i
+}
+
+// placeAfter returns the index of the handler's first place after its cause, or -1.
+func placeAfter(all []*item, cause int, handler string) int {
+	for i := cause; cause >= 0 && i < len(all); i++ {
+		if all[i].handles(handler) && !all[i].lazy && !all[i].dynamic {
+			return i
+		}
+	}
+	return -1
 }
 
 // precedesItsUpdate reports whether a later place of the handler is a rolling update that has yet to begin on the
-// host. If the play still waits for a result, the stage of that place may be missing.
-func (it *item) precedesItsUpdate(later []*item, origin program.Origin) bool {
+// host. If the play still waits for a result, that place may be missing along with the cause.
+func (it *item) precedesItsUpdate(later []*item, lacksCause bool) bool {
 	h, name := it.host, it.marker().Name
 	i := slices.IndexFunc(later, func(other *item) bool { return other.rolls && other.handles(name) })
 	if i >= 0 {
 		return later[i].awaitsItsTurn()
 	}
 	isUpdate := func(r program.Record) bool { return strings.HasPrefix(r.Name, program.UpdatePrefix) }
-	hasStage := slices.ContainsFunc(h.parts, func(p *Part) bool { return !p.withdrawn && h.handlers.hide(p.Stage) == origin.Stage })
-	return h.fleet.keepsResults && !hasStage && !slices.ContainsFunc(byName(h.handlers.found), isUpdate)
+	return h.fleet.keepsResults && lacksCause && !slices.ContainsFunc(byName(h.handlers.found), isUpdate)
 }
 
 // rollsHandler reports whether a stage runs a handler in a rolling update.
@@ -142,7 +147,7 @@ func (it *item) isIdle() bool {
 func (h *Host) hasPostponed(handler string) bool {
 	for _, it := range slices.Backward(h.items) {
 		if it.reported && it.handles(handler) {
-			return it.waitsForCause()
+			return it.waitsForCause() || it.keepsMarker
 		}
 	}
 	return false
@@ -166,6 +171,11 @@ func (h *Host) warnOfMissedUpdates() {
 				"if a result has left that stage out, make the recipe add it in every run", h.Name, r.Name))
 		}
 	}
+}
+
+func (it *item) reboots() bool {
+	_, is := it.marker().Action.(tasks.Rebooter)
+	return is
 }
 
 func (it *item) handles(handler string) bool {

@@ -43,6 +43,7 @@ type item struct {
 	onlyHousekeeping bool       // it ends a rolling update whose work is all housekeeping
 
 	precedesCause *bool // nil until [item.waitsForCause] has decided; [chainBuilder.replan] may revoke that
+	keepsMarker   bool  // see [item.precedesPendingWork]
 
 	// Written by [observations]. The lookahead and the [probeIndex] only copy one, or give an empty one to
 	// an item without a probe.

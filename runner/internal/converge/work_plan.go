@@ -60,12 +60,12 @@ func (it *item) planTask() plan {
 }
 
 func (it *item) planFrom(output string) (p plan) {
-	if output == program.Satisfied && it.mayHaveStartedEarly() {
+	if output == program.Satisfied && (it.mayHaveStartedEarly() || it.followsEarlyRun()) {
 		output = program.Pending
 	}
 	p.item = it
 	p.from = output
-	if it.waitsForCause() && output != program.NotPending {
+	if it.leavesPending(output) {
 		p.change.Found = "it stays pending until after the task that has notified it"
 		return p
 	}
@@ -73,6 +73,9 @@ func (it *item) planFrom(output string) (p plan) {
 	p.change, p.err = filetree.Plan(it.task, output)
 	if p.err != nil {
 		return p
+	}
+	if output == program.Pending && it.precedesPendingWork() {
+		p.change = it.marker().WithoutRemoval(p.change)
 	}
 	if err := p.change.Validate(); err != nil {
 		p.err = fmt.Errorf("the task returned an invalid plan: %w", err)
