@@ -411,11 +411,11 @@ func TestPendingHandlerWaitsForAStageOfTheSameName(t *testing.T) {
 	l.expectLog("drain\nrestart\nundrain\n", err)
 }
 
-// The service is down, and a task needs it before the pending work. That task may also fail once.
+// The service is down, and a task needs it before the pending work. The run that does both may stop before the last restart.
 func TestHandlerThatRunsEarlyRunsAgainAfterPendingWork(t *testing.T) {
 	t.Parallel()
 	for _, shape := range []string{"IfChanged", "a handler", "beside YAML"} {
-		for _, way := range []string{"apply", "plan", "after another failure"} {
+		for _, way := range []string{"apply", "plan", "interrupted"} {
 			t.Run(shape+"/"+way, func(t *testing.T) {
 				t.Parallel()
 				l := newLab(t, "a")
@@ -424,7 +424,7 @@ func TestHandlerThatRunsEarlyRunsAgainAfterPendingWork(t *testing.T) {
 				site := recipe(func(p *recipes.Play) error {
 					restart := func(h *recipes.Host) *recipes.Handler {
 						log := l.path("a", "log")
-						return h.Handler("restart", action{Name: "restart", Log: log, Since: `[ -n "$owed_at" ] && ` + sh.Cmd("grep", "-qs", "restart", log)})
+						return h.Handler("restart", action{Name: "restart", Log: log, Since: `[ "$owed_at" != - ] && ` + sh.Cmd("grep", "-qs", "restart", log)})
 					}
 					p.Stage("install", p.Inventory.Hosts(), asRole(func(h *recipes.Host) {
 						if shape == "beside YAML" {
@@ -441,6 +441,7 @@ func TestHandlerThatRunsEarlyRunsAgainAfterPendingWork(t *testing.T) {
 						} else {
 							h.Task(command.Run{Name: "migrate", Script: s.step("migrate", "true")}).IfChanged(conf)
 						}
+						conf.Notify(h.Handler("pause", command.Action{Script: "! " + sh.Cmd("grep", "-qsx", "pause", l.path("a", "broken"))}))
 						conf.Notify(restart(h))
 					}))
 					return nil
@@ -456,8 +457,10 @@ func TestHandlerThatRunsEarlyRunsAgainAfterPendingWork(t *testing.T) {
 				}
 				fail("migrate")
 				l.write("a", "log", "")
-				if way == "after another failure" {
-					fail("use")
+				want := "restart\nuse\nmigrate\nrestart\n"
+				if way == "interrupted" {
+					fail("pause")
+					want = "restart\nuse\nmigrate\nrestart\nuse\nrestart\n"
 				}
 				var err error
 				if way == "plan" {
@@ -465,7 +468,7 @@ func TestHandlerThatRunsEarlyRunsAgainAfterPendingWork(t *testing.T) {
 				} else {
 					_, err = l.apply(t.Context(), runner.Options{}, site)
 				}
-				l.expectLog("restart\nuse\nmigrate\nrestart\n", err)
+				l.expectLog(want, err)
 			})
 		}
 	}

@@ -206,10 +206,16 @@ func (m Marker) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// WithoutRemoval returns the change for [Pending], but with a script that leaves the marker in place.
+// WithoutRemoval returns the change for [Pending], but with a script that leaves the marker in place. That takes
+// away its timestamp first, so that the action does not satisfy it.
 func (m Marker) WithoutRemoval(c tasks.Change) tasks.Change {
+	file := sh.Word(m.File())
+	untime := sh.Subshell(`cd "$hrun_state"/owed && umask 077 || exit
+{ read -r boot </proc/sys/kernel/random/boot_id || boot=-; } 2>/dev/null
+{ read -r _; echo "$boot -" && cat; } <` + file + ` >.new && mv -f .new ` + file)
 	step := c.Steps[0]
-	step.Want, step.Do = "still owed", sh.Subshell(m.Action.Do())
+	step.Want = "still owed"
+	step.Do = errexit.Sequence(untime, sh.Subshell(m.Action.Do()))
 	c.Steps, c.Always = []tasks.Step{step}, true
 	return c
 }

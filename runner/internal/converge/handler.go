@@ -118,7 +118,7 @@ func (p plan) trackFailedNotifier(r report.Result) {
 	}
 	script := handlers.failedBy[m.File()]
 	delete(handlers.failedBy, m.File())
-	if script == "" || handlers.notified[m.File()] || it.leftBehind() != nil {
+	if script == "" || handlers.notified[m.File()] || it.leftBehind() != nil && !it.owner.recovered() {
 		return
 	}
 	work := m.String()
@@ -129,14 +129,14 @@ func (p plan) trackFailedNotifier(r report.Result) {
 }
 
 // leftBehind returns the record that makes a handler or a conditional task of a recipe due, unless
-// this run has notified it too.
+// this run has notified it too. After a takeover, it may also be one that the lost worker has written.
 func (it *item) leftBehind() *program.Record {
 	m := it.marker()
 	h := it.owner
 	if it.when != nil {
 		m = it.when.marker()
 	}
-	if m == nil || m.IsUpdate() || h.handlers.notified[m.File()] || h.recovered() {
+	if m == nil || m.IsUpdate() || h.handlers.notified[m.File()] {
 		return nil
 	}
 	for _, file := range append(program.Inherited(*m), m.File()) {

@@ -22,19 +22,18 @@ func (it *item) findPendingWork() bool {
 	if m == nil || m.IsUpdate() || it.silent() || it.dynamic || it.independent || it.step.Caller.InHrun() {
 		return false
 	}
-	found := it.host.handlers.found
-	left, wasPending := found[m.Name]
+	origin, wasPending := it.host.handlers.origins[m.Name]
 	if !wasPending {
 		return false
 	}
 	all := it.host.workInOrder()
-	own, cause := slices.Index(all, it), causeAmong(all, m.Name, left.Origin)
+	own, cause := slices.Index(all, it), causeAmong(all, m.Name, origin)
 	later := placeAfter(all, cause, m.Name)
 	if own < 0 || cause <= own || later < 0 {
 		return false
 	}
 	return slices.ContainsFunc(all[cause].notify, func(other program.Marker) bool {
-		_, isPending := found[other.Name]
+		_, isPending := it.host.handlers.found[other.Name]
 		isPlace := func(place *item) bool {
 			return place.runsScriptOf(other) || place.silent() && place.handles(other.Name)
 		}
@@ -51,15 +50,9 @@ func (it *item) leavesPending(output string) bool {
 	return it.waitsForCause() || it.precedesPendingWork() && (output == program.Satisfied || it.reboots())
 }
 
-// followsEarlyRun reports whether an earlier place has kept the handler's marker, so that a start since the change
-// does not count.
-func (it *item) followsEarlyRun() bool {
-	m := it.marker()
-	if m == nil {
-		return false
+// noteEarlyRun follows the item's change. If that has kept a marker, what is left is the work of an earlier run.
+func (it *item) noteEarlyRun() {
+	if it.keepsMarker {
+		it.owner.handlers.setNotified(*it.marker(), false)
 	}
-	all := it.host.workInOrder()
-	return slices.ContainsFunc(all[:max(0, slices.Index(all, it))], func(other *item) bool {
-		return other.handles(m.Name) && other.precedesPendingWork()
-	})
 }

@@ -81,13 +81,13 @@ func (f *Fleet) WarnOfLeftovers() {
 	causes := map[string]string{}  // by path, if it has a namesake
 	ofUndo := map[string]bool{}    // by path
 	for _, h := range f.Hosts() {
+		h.warnOfMissedUpdates()
 		if h.recovered() { // it was probed in the middle of this run
 			continue
 		}
 		if h.hasFlow() && h.Failed() { // its flow may have ended before it could claim them
 			continue
 		}
-		h.warnOfMissedUpdates()
 		h.warnOfOtherAccounts()
 		for _, name := range h.handlers.leftover.files {
 			at := file{h.handlers.leftover.dir, name}

@@ -21,9 +21,9 @@ import (
 func (it *item) trackMarkers(r report.Result) {
 	h := it.owner
 	switch m := it.marker(); {
-	case it.keepsMarker: // what is left is the work of an earlier run
-		h.handlers.setNotified(*m, h.handlers.notified[m.File()] && r != report.Changed)
-	case !h.hasFlow() || h.fleet.cfg.Check || it.waitsForCause():
+	case it.keepsMarker && r == report.Changed:
+		it.noteEarlyRun()
+	case !h.hasFlow() || h.fleet.cfg.Check || it.waitsForCause() || it.keepsMarker:
 	case m != nil && (r == report.Changed || r == report.OK):
 		h.handlers.remove(h.inventory, *m)
 		if len(h.handlers.accounts[m.File()]) == 0 {

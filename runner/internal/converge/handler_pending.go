@@ -39,6 +39,8 @@ type pendingHandlers struct {
 	cleared   map[string]bool             // markers whose handler a recipe has run
 	removed   map[string]bool             // markers that [pendingHandlers.removalAfter] has removed
 
+	origins map[string]program.Origin // of the markers of earlier runs, by name, even once they are rewritten or removed
+
 	repeated []hostrecord.Repeat // see [plan.trackRepeats]
 
 	// For namesakes, by name:
@@ -154,6 +156,7 @@ func (p *pendingHandlers) addUnclaimed(r program.Record) {
 func (p *pendingHandlers) noteFound(r program.Record) {
 	r.Notes = slices.Concat(p.found[r.Name].Notes, r.Notes)
 	set(&p.found, r.Name, r)
+	set(&p.origins, r.Name, cmp.Or(p.origins[r.Name], r.Origin))
 }
 
 // noteListed notes that the markers of an account are known.

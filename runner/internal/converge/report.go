@@ -131,7 +131,7 @@ func (p plan) report(r report.Result) {
 		p.hold(e)
 		return
 	}
-	if len(e.Steps) > 0 || failed {
+	if (len(e.Steps) > 0 || failed) && !it.owner.recovered() {
 		it.owner.handlers.labelLeftover(&e, it.leftBehind())
 	}
 	if (r == report.Changed || r == report.Planned) && p.counts() {

@@ -60,7 +60,7 @@ func (it *item) planTask() plan {
 }
 
 func (it *item) planFrom(output string) (p plan) {
-	if output == program.Satisfied && (it.mayHaveStartedEarly() || it.followsEarlyRun()) {
+	if output == program.Satisfied && it.mayHaveStartedEarly() {
 		output = program.Pending
 	}
 	p.item = it

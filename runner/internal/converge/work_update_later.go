@@ -56,10 +56,14 @@ func (u *Update) waitingHandlers() []*item {
 }
 
 // takeWaitingHandlers makes them run here, since the host is about to go back into service and may be down without them.
+// After a takeover, their markers may not be known yet.
 func (u *Update) takeWaitingHandlers() {
-	for _, it := range u.waitingHandlers() {
+	if !u.Resumed {
+		return
+	}
+	u.Changes = u.Changes || len(u.waitingHandlers()) > 0
+	for _, it := range descendants(u.part.work) {
 		it.precedesCause = new(false)
-		u.Changes = true
 	}
 }
 

@@ -144,6 +144,8 @@ type Verdict struct {
 	Cut                         bool
 	Err                         *fault.Portable
 
+	KeepsMarker bool `json:",omitempty"` // it is a handler that stays pending for a later place
+
 	// Only if it differs:
 	Before string // the output of the probe that it was planned from
 	Exact  bool   // the forecast had the whole result of its change
