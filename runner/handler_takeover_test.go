@@ -50,7 +50,7 @@ func TestPendingHandlerKeepsItsPlaceAfterATakeover(t *testing.T) {
 			for page, replaced := 0, true; replaced; page++ {
 				l := newLab(t, "a")
 				l.write("a", "unit", "1\n")
-				s := service{l: l, unit: "1"}
+				s := service{l: l, unit: "1", conf: "first"}
 				install := asRole(func(h *recipes.Host) {
 					if shape == "notified again" {
 						playbook.Task(h, "debug: {msg: hello}")
@@ -67,6 +67,7 @@ func TestPendingHandlerKeepsItsPlaceAfterATakeover(t *testing.T) {
 					h.Task(s.logged("migrate", "schema", "2")).IfChanged(conf)
 				})
 				site := recipe(func(p *recipes.Play) error {
+					p.Stage("begin", p.Inventory.Hosts(), asRole(func(h *recipes.Host) { h.Do(l.word("a", "run", s.conf)) })) // it gives the journal a page
 					p.Stage("install", p.Inventory.Hosts(), install)
 					p.Stage("configure", p.Inventory.Hosts(), configure)
 					return nil
@@ -77,6 +78,7 @@ func TestPendingHandlerKeepsItsPlaceAfterATakeover(t *testing.T) {
 					t.Fatal("the first run has succeeded")
 				}
 				l.write("a", "broken", "")
+				s.conf = "second"
 				if shape == "notified again" {
 					s.unit = "2"
 				}
