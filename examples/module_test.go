@@ -28,7 +28,7 @@ func TestGoGet(t *testing.T) {
 		published + ".zip":  {Data: archive.Bytes()},
 		published + ".mod":  {Data: read(t, "../go.mod")},
 		published + ".info": {Data: []byte(`{"Version": "v0.0.0"}`)},
-		"edge/go.mod":       {Data: []byte("module example.org/edge\n\ngo 1.26.0\n")},
+		"edge/go.mod":       {Data: []byte("module example.org/edge\n\ngo 1.27.0\n")},
 		"edge/main.go":      {Data: read(t, "testdata/edge.go")},
 	}); err != nil {
 		t.Fatal(err)

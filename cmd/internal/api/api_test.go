@@ -59,7 +59,7 @@ func extract(t *testing.T, archive, list string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	a.Files = append(a.Files, txtar.File{Name: "go.mod", Data: []byte("module toy.example\n\ngo 1.26\n")}, txtar.File{Name: listFile, Data: []byte(list)})
+	a.Files = append(a.Files, txtar.File{Name: "go.mod", Data: []byte("module toy.example\n\ngo 1.27\n")}, txtar.File{Name: listFile, Data: []byte(list)})
 	root := t.TempDir()
 	if err := txtar.Write(a, root); err != nil {
 		t.Fatal(err)

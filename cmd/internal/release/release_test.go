@@ -36,10 +36,10 @@ func repository(t *testing.T) release {
 ssh-keygen -q -t ed25519 -N '' -f bin/key
 echo /bin/ >.gitignore
 echo 'Do as you like.' >LICENSE
-printf 'module example.com/hrun\ngo 1.26\n' >go.mod
+printf 'module example.com/hrun\ngo 1.27\n' >go.mod
 echo 'package main; func main() {}' >cmd/hrun/main.go
 echo 'package lib' >lib/lib.go
-printf 'module example.com/hrun/cmd/hrun-temporal\ngo 1.26\nrequire example.com/hrun v0.0.0\nreplace example.com/hrun => ../..\n' >cmd/hrun-temporal/go.mod
+printf 'module example.com/hrun/cmd/hrun-temporal\ngo 1.27\nrequire example.com/hrun v0.0.0\nreplace example.com/hrun => ../..\n' >cmd/hrun-temporal/go.mod
 echo 'package main; import _ "example.com/hrun/lib"; func main() {}' >cmd/hrun-temporal/main.go
 git init -q; git config user.name Ann; git config user.email ann@example.com
 git add .; git commit -qm Start`)

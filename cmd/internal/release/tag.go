@@ -11,7 +11,7 @@ import (
 // tag holds every input of a build other than the source, so that anyone can repeat it.
 type tag struct {
 	version   string
-	toolchain string // such as go1.26.3
+	toolchain string // such as go1.27.3
 	tagger    string // Name <address>
 	date      time.Time
 }

@@ -17,7 +17,7 @@ import (
 func inModule(t *testing.T, files map[string]string) {
 	t.Helper()
 	dir := t.TempDir()
-	files["go.mod"] = "module " + module + "\n\ngo 1.26\n"
+	files["go.mod"] = "module " + module + "\n\ngo 1.27\n"
 	for name, text := range files {
 		path := filepath.Join(dir, name)
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {

@@ -38,7 +38,7 @@ func prepare(t *testing.T) (hrun string) {
 	command(t, "go", "-C", clone, "list", "-m", "all") // as go doc does
 	for _, name := range pageNames(t) {
 		// The README imports its recipe under this name.
-		module := fstest.MapFS{"go.mod": {Data: fmt.Appendf(nil, "module example.com/hello\ngo 1.26\nreplace github.com/hrun-dev/hrun => %q\n", clone)}}
+		module := fstest.MapFS{"go.mod": {Data: fmt.Appendf(nil, "module example.com/hello\ngo 1.27\nreplace github.com/hrun-dev/hrun => %q\n", clone)}}
 		for _, s := range readPage(t, name).steps {
 			if strings.HasSuffix(s.file, ".go") {
 				module[s.file] = &fstest.MapFile{Data: []byte(s.text)}

@@ -134,7 +134,11 @@ func flagLines(flags []*pflag.Flag) string {
 	set := pflag.NewFlagSet("", pflag.ContinueOnError)
 	set.SortFlags = false
 	for _, f := range flags {
-		set.AddFlag(f)
+		shown := *f
+		if f.Value.Type() == "bool" { // pflag adds "[=true|false]" if the value has the method IsBoolFlag
+			shown.Value = struct{ pflag.Value }{f.Value}
+		}
+		set.AddFlag(&shown)
 	}
 	return set.FlagUsagesWrapped(80)
 }

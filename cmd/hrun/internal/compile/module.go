@@ -17,7 +17,7 @@ import (
 
 // This file writes the go.mod that the program is built with.
 
-const goVersion = "go 1.26.0\n"
+const goVersion = "go 1.27.0\n"
 
 // implyModule makes the scratch directory the module of roles that have none. It uses the hrun that
 // this program was built from.

@@ -18,7 +18,7 @@ import (
 const Hrun = "github.com/hrun-dev/hrun"
 
 // ErrNoGo means that the go command is not installed.
-var ErrNoGo = errors.New("the go command is not in $PATH: install Go 1.26 or later to compile your own recipes")
+var ErrNoGo = errors.New("the go command is not in $PATH: install Go 1.27 or later to compile your own recipes")
 
 // Run runs go in dir for this machine's platform, heeding only the module's own [Surroundings], and
 // returns its standard output. If go fails, the error is its standard error.

@@ -2,7 +2,7 @@
 // import hrun do not download them.
 module github.com/hrun-dev/hrun/cmd/internal/release/tools
 
-go 1.26.4
+go 1.27.0
 
 tool github.com/goreleaser/nfpm/v2/cmd/nfpm
 

@@ -2,7 +2,7 @@
 // so that only the tests download it.
 module github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/servertest/tools
 
-go 1.26.0
+go 1.27.0
 
 tool github.com/temporalio/cli/cmd/temporal
 
