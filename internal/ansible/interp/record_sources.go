@@ -37,7 +37,7 @@ func (d describer) needSources(t *project.Task, sc *scope, locals *jinja.Dict) {
 
 // argumentOf returns an argument as it is written, or the zero value.
 func argumentOf(t *project.Task, key string) value.Node {
-	for _, args := range t.Args {
+	for _, args := range slices.Backward(t.Args) { // a later mapping overrides an earlier one
 		if n, has := args.Get(key); has {
 			return n
 		}

@@ -172,6 +172,7 @@ func kept() map[string]edit {
 		"beside an undefined word":   {before: `{FILE(f)}`, after: `{shell: "cat {{ r }}/f {{ extra }}", when: extra is defined}`},
 		"in a skipped argv":          {before: `{FILE(f)}`, after: `{command: {argv: [cat, "{{ r }}/f"]}, when: false}`},
 		"below a skipped chdir":      {before: `{FILE(f)}`, after: `{command: "cat f chdir={{ r }}", when: false}`},
+		"a source that overrides":    {before: `{FILE(f)}`, after: `{file: {state: link, src: f, dest: "{{ r }}/l"}, args: {src: g}, when: false}`},
 		"a relative target":          {before: `{FILE(f)}`, after: `{file: {state: link, src: f, dest: "{{ r }}/l"}, when: false}`},
 		"a skipped link's target":    {before: `{FILE(f)}`, after: `{file: {state: link, src: "{{ r }}/f", dest: "{{ r }}/l"}, tags: never}`},
 		"waiting":                    {before: `{name: T, FILE(f)}`, after: waits + `{name: T, FILE({{ c.stdout }}f)}`, listed: "f" + leftOut},

@@ -65,7 +65,7 @@ func (b *builder) hosts() buildwrites.Hosts {
 func namesFile(s stepid.Step, path string) bool {
 	task, _ := s.FileUse.Task.(tasks.Task)
 	isScript := task != nil && localuse.IsScript(task)
-	isSeparator := func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(`/"'<>|&;()=`, r) }
+	isSeparator := func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune("/\"'`<>|&;()=@:", r) }
 	return slices.ContainsFunc(s.Texts, func(text string) bool {
 		return text == path || isScript && slices.Contains(strings.FieldsFunc(text, isSeparator), filepath.Base(path))
 	})
