@@ -32,7 +32,7 @@ func (s service) restart(h *recipes.Host) *recipes.Handler {
 }
 
 func (s service) install(h *recipes.Host) {
-	if s.shape == "beside YAML" {
+	if strings.HasSuffix(s.shape, "beside YAML") {
 		playbook.Task(h, "debug: {msg: hello}")
 	}
 	h.Task(s.l.word("a", "unit", s.unit)).Notify(s.restart(h))
@@ -59,7 +59,7 @@ func (s service) configure(h *recipes.Host) {
 
 func (s service) build(p *recipes.Play) error {
 	hosts := p.Inventory.Hosts()
-	if s.shape == "stages" || s.shape == "rolling" {
+	if strings.HasPrefix(s.shape, "stages") || s.shape == "rolling" {
 		p.Stage("install", hosts, asRole(s.install))
 		p.Stage("configure", hosts, asRole(s.configure))
 		return nil
@@ -70,7 +70,7 @@ func (s service) build(p *recipes.Play) error {
 
 func TestPendingHandlerWithSeveralPlaces(t *testing.T) {
 	t.Parallel()
-	plain := []string{"flush", "stages", "beside YAML"}
+	plain := []string{"flush", "stages", "beside YAML", "stages beside YAML"}
 	for name, c := range map[string]struct {
 		shapes       []string
 		broken, conf string // in the run that fails
@@ -414,7 +414,7 @@ func TestPendingHandlerWaitsForAStageOfTheSameName(t *testing.T) {
 // The service is down, and a task needs it before the pending work. The run that does both may stop before the last restart.
 func TestHandlerThatRunsEarlyRunsAgainAfterPendingWork(t *testing.T) {
 	t.Parallel()
-	for _, shape := range []string{"IfChanged", "a handler", "beside YAML"} {
+	for _, shape := range []string{"in Go", "beside YAML"} {
 		for _, way := range []string{"apply", "plan", "interrupted"} {
 			t.Run(shape+"/"+way, func(t *testing.T) {
 				t.Parallel()
@@ -436,13 +436,9 @@ func TestHandlerThatRunsEarlyRunsAgainAfterPendingWork(t *testing.T) {
 					}))
 					p.Stage("configure", p.Inventory.Hosts(), asRole(func(h *recipes.Host) {
 						conf := h.Task(l.word("a", "conf", "good"))
-						if shape == "a handler" {
-							conf.Notify(h.Handler("migrate", command.Action{Script: s.step("migrate", "true")}))
-						} else {
-							h.Task(command.Run{Name: "migrate", Script: s.step("migrate", "true")}).IfChanged(conf)
-						}
-						conf.Notify(h.Handler("pause", command.Action{Script: "! " + sh.Cmd("grep", "-qsx", "pause", l.path("a", "broken"))}))
+						h.Task(command.Run{Name: "migrate", Script: s.step("migrate", "true")}).IfChanged(conf)
 						conf.Notify(restart(h))
+						h.Do(command.Run{Name: "pause", Script: "! " + sh.Cmd("grep", "-qsx", "pause", l.path("a", "broken"))})
 					}))
 					return nil
 				})
@@ -460,7 +456,7 @@ func TestHandlerThatRunsEarlyRunsAgainAfterPendingWork(t *testing.T) {
 				want := "restart\nuse\nmigrate\nrestart\n"
 				if way == "interrupted" {
 					fail("pause")
-					want = "restart\nuse\nmigrate\nrestart\nuse\nrestart\n"
+					want = "restart\nuse\nmigrate\nrestart\nuse\n"
 				}
 				var err error
 				if way == "plan" {
@@ -471,5 +467,63 @@ func TestHandlerThatRunsEarlyRunsAgainAfterPendingWork(t *testing.T) {
 				l.expectLog(want, err)
 			})
 		}
+	}
+}
+
+// Three stages have the restart. The last one fails in its migration, and has a task before it that may need the service.
+func TestPendingHandlerAndPendingWork(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		inHandler bool   // the migration
+		unit      string // in the second run
+		started   bool   // by hand, between the runs
+		want      string
+	}{
+		"one early run is enough":            {unit: "1", want: "restart use migrate restart"},
+		"a start by hand does not count":     {unit: "1", started: true, want: "use migrate restart"},
+		"a handler's script comes first":     {inHandler: true, unit: "1", want: "use migrate restart"},
+		"a new change does not wait for one": {inHandler: true, unit: "2", want: "restart use migrate restart"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			l := newLab(t, "a")
+			l.write("a", "unit", "1\n")
+			s := service{l: l, unit: "1"}
+			restart := func(h *recipes.Host) *recipes.Handler {
+				return h.Handler("restart", action{Name: "restart", Log: l.path("a", "log"), Since: `[ "$owed_at" != - ] && ` + sh.Cmd("test", "-e", l.path("a", "started"))})
+			}
+			site := recipe(func(p *recipes.Play) error {
+				p.Stage("install", p.Inventory.Hosts(), asRole(func(h *recipes.Host) { h.DoThen(l.word("a", "unit", s.unit), restart(h)) }))
+				p.Stage("idle", p.Inventory.Hosts(), asRole(func(h *recipes.Host) { h.DoThen(l.word("a", "unit", s.unit), restart(h)) }))
+				p.Stage("configure", p.Inventory.Hosts(), asRole(func(h *recipes.Host) {
+					h.Do(command.Run{Name: "use", Script: s.step("use", "true")})
+					conf := h.Task(l.word("a", "conf", "good"))
+					if c.inHandler {
+						conf.Notify(h.Handler("migrate", command.Action{Script: s.step("migrate", "true")}))
+					} else {
+						h.Task(command.Run{Name: "migrate", Script: s.step("migrate", "true")}).IfChanged(conf)
+					}
+					conf.Notify(restart(h))
+				}))
+				return nil
+			})
+			l.write("a", "broken", "migrate\n")
+			_, err := l.apply(t.Context(), runner.Options{}, site)
+			if err == nil {
+				t.Fatal("the first run has succeeded")
+			}
+			l.write("a", "broken", "")
+			l.write("a", "log", "")
+			if c.started {
+				l.write("a", "started", "")
+			}
+			s.unit = c.unit
+			rec, _, err := l.recorded(true, site)
+			if got := strings.Count(rec.results(), "restart=planned"); err != nil || got != strings.Count(c.want, "restart") {
+				t.Errorf("the check has %s; error: %v", rec.results(), err)
+			}
+			_, err = l.apply(t.Context(), runner.Options{}, site)
+			l.expectLog(strings.ReplaceAll(c.want, " ", "\n")+"\n", err)
+		})
 	}
 }

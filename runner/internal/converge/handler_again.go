@@ -6,53 +6,78 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 )
 
-// A pending handler may have to run before its cause, although that has left a migration or a script pending too.
+// A pending handler may have to run before its cause, although that has left other work pending too.
 //
 // Invariant: such a place keeps the marker, and the place after that work runs the handler again.
 
-// precedesPendingWork reports whether an earlier run has left the handler pending, along with work between its
-// cause and a later place. That stays true once the work is done.
-func (it *item) precedesPendingWork() bool {
-	it.keepsMarker = it.keepsMarker || it.findPendingWork()
-	return it.keepsMarker
+// pendingWork is what an earlier run has left between a handler's cause and its next place.
+type pendingWork int
+
+const (
+	noWork        pendingWork = iota
+	pendingTask               // with IfChanged
+	pendingScript             // of an earlier handler, which may validate the change or make a backup
+)
+
+// pendingWorkAhead returns the work that follows the item, if that is a place of a pending handler. The result
+// stays the same once the work is done.
+func (it *item) pendingWorkAhead() pendingWork {
+	if it.workAhead == noWork {
+		it.workAhead = it.findPendingWork()
+	}
+	return it.workAhead
 }
 
-func (it *item) findPendingWork() bool {
+func (it *item) keepsMarker() bool { return it.pendingWorkAhead() != noWork }
+
+func (it *item) findPendingWork() (work pendingWork) {
 	m := it.marker()
 	if m == nil || m.IsUpdate() || it.silent() || it.dynamic || it.independent || it.step.Caller.InHrun() {
-		return false
+		return noWork
 	}
 	origin, wasPending := it.host.handlers.origins[m.Name]
 	if !wasPending {
-		return false
+		return noWork
 	}
 	all := it.host.workInOrder()
 	own, cause := slices.Index(all, it), causeAmong(all, m.Name, origin)
 	later := placeAfter(all, cause, m.Name)
 	if own < 0 || cause <= own || later < 0 {
-		return false
+		return noWork
 	}
-	return slices.ContainsFunc(all[cause].notify, func(other program.Marker) bool {
+	for _, other := range all[cause].notify {
 		_, isPending := it.host.handlers.found[other.Name]
-		isPlace := func(place *item) bool {
-			return place.runsScriptOf(other) || place.silent() && place.handles(other.Name)
+		for _, place := range all[cause:later] {
+			switch {
+			case isPending && place.runsScriptOf(other):
+				return pendingScript
+			case isPending && place.isConditionOf(other):
+				work = pendingTask
+			}
 		}
-		return isPending && slices.ContainsFunc(all[cause:later], isPlace)
-	})
+	}
+	return work
 }
 
-// leavesPending reports whether the item does nothing about a marker whose probe has printed an output. No task
-// needs a reboot to bring its service back, so that never runs twice.
-func (it *item) leavesPending(output string) bool {
-	if output == program.NotPending {
-		return false
+func (it *item) isConditionOf(m program.Marker) bool { return it.silent() && it.handles(m.Name) }
+
+// mustWaitForWork reports whether a place waits even if a task may need its service. A reboot brings no service
+// back, and one early run is enough for that.
+func (it *item) mustWaitForWork(earlier []*item) bool {
+	if it.pendingWorkAhead() != pendingTask {
+		return it.pendingWorkAhead() == pendingScript
 	}
-	return it.waitsForCause() || it.precedesPendingWork() && (output == program.Satisfied || it.reboots())
+	return it.reboots() || placeAfter(earlier, 0, it.marker().Name) >= 0
+}
+
+// leavesPending reports whether the item does nothing about a marker whose probe has printed an output.
+func (it *item) leavesPending(output string) bool {
+	return output != program.NotPending && it.waitsForCause() || output == program.Satisfied && it.keepsMarker()
 }
 
 // noteEarlyRun follows the item's change. If that has kept a marker, what is left is the work of an earlier run.
 func (it *item) noteEarlyRun() {
-	if it.keepsMarker {
+	if it.workAhead != noWork {
 		it.owner.handlers.setNotified(*it.marker(), false)
 	}
 }

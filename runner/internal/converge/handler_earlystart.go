@@ -12,7 +12,7 @@ import (
 )
 
 // A restart or a reboot is no longer needed if one has come since the change. But a change may only take effect through
-// an earlier handler, such as update-grub, or once systemd has read its unit files again.
+// an earlier handler, such as update-grub, or a pending migration, or once systemd has read its unit files again.
 //
 // Invariant: a start that may have come before that step does not count.
 
@@ -36,7 +36,9 @@ func (it *item) mayHaveStartedEarly() bool {
 		for _, other := range cause.notify {
 			completesChange := func(place *item) bool {
 				mayRunUnseen := place.marker() == nil && it.leftBehind() == nil // in YAML, and with changed_when
-				return place.runsScriptOf(other) && (wasInterrupted || mayRunUnseen || place.hasRunOrIsDue(other))
+				_, wasPending := it.host.handlers.origins[other.Name]
+				return place.runsScriptOf(other) && (wasInterrupted || mayRunUnseen || place.hasRunOrIsDue(other)) ||
+					place.isConditionOf(other) && wasPending
 			}
 			if slices.ContainsFunc(earlier, completesChange) {
 				return true

@@ -31,7 +31,7 @@ func (f *markerForecast) add(it *item) {
 		}
 	}
 	if m := it.marker(); m != nil {
-		if it.precedesPendingWork() {
+		if it.keepsMarker() {
 			delete(f.pending, m.Name)
 		} else {
 			set(&f.pending, m.Name, false)

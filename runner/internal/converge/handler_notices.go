@@ -21,9 +21,9 @@ import (
 func (it *item) trackMarkers(r report.Result) {
 	h := it.owner
 	switch m := it.marker(); {
-	case it.keepsMarker && r == report.Changed:
+	case it.workAhead != noWork && (r == report.Changed || r == report.Planned):
 		it.noteEarlyRun()
-	case !h.hasFlow() || h.fleet.cfg.Check || it.waitsForCause() || it.keepsMarker:
+	case !h.hasFlow() || h.fleet.cfg.Check || it.waitsForCause() || it.workAhead != noWork:
 	case m != nil && (r == report.Changed || r == report.OK):
 		h.handlers.remove(h.inventory, *m)
 		if len(h.handlers.accounts[m.File()]) == 0 {
@@ -81,6 +81,9 @@ func (d *driver) notice(m program.Marker) (n program.Notice) {
 	// A lost worker may have removed the record before the journal had the handler's result.
 	if _, inYAML := m.Action.(program.Interpreted); inYAML && !foreseen && h.recovered() && h.handlers.notified[m.File()] {
 		pending = true
+	}
+	if place := h.latestPlace(m.Name); place != nil && place.keepsMarker() { // the flow would remove it
+		pending = false
 	}
 	if why := h.markers.maybe[m.Name]; why != nil {
 		n.Maybe = why.Error()

@@ -15,9 +15,9 @@ import (
 // pending, the first place completes it, since the service may be down and the tasks that follow may need it.
 //
 // Invariant: a place before the marker's cause leaves it pending if the handler would otherwise skip its rolling
-// update, or come before a correction or a pending task. Unless that update has yet to begin on the host, no task
-// between the place and the cause may have other work, since it might need the service. See handler_again.go for a
-// place that cannot wait.
+// update, or come before a correction or other pending work. Unless that update has yet to begin on the host, or that
+// work is a handler's script, no task between the place and the cause may have other work, since it might need the
+// service. See handler_again.go for a place that cannot wait.
 
 // waitsForCause reports whether the item is such a place.
 func (it *item) waitsForCause() bool {
@@ -32,7 +32,7 @@ func (it *item) waitsForCause() bool {
 	if it.precedesCause == nil {
 		it.precedesCause = new(it.hasBetterPlace(left.Origin))
 	}
-	return *it.precedesCause
+	return *it.precedesCause && (!it.precedesUndrain || it.pendingWorkAhead() == pendingScript)
 }
 
 // hasBetterPlace goes by the last observations, so a check and an apply agree only if it is called once.
@@ -50,6 +50,9 @@ func (it *item) hasBetterPlace(origin program.Origin) bool {
 	if cause <= own || later < 0 {
 		return false
 	}
+	if it.mustWaitForWork(all[:own]) {
+		return true
+	}
 	place := all[later]
 	if it.rolls && !place.rolls {
 		return false
@@ -62,7 +65,7 @@ func (it *item) hasBetterPlace(origin program.Origin) bool {
 	if slices.ContainsFunc(all[own:cause], mayNeedService) {
 		return false
 	}
-	return place.rolls && !it.rolls || slices.ContainsFunc(all[own:later], isUrgent) || it.precedesPendingWork()
+	return place.rolls && !it.rolls || slices.ContainsFunc(all[own:later], isUrgent) || it.keepsMarker()
 }
 
 // causeAmong returns the index of the task that has left a handler pending, or -1.
@@ -145,12 +148,18 @@ func (it *item) isIdle() bool {
 
 // hasPostponed reports whether the handler's latest place has left it pending. A flow must do the same then.
 func (h *Host) hasPostponed(handler string) bool {
+	it := h.latestPlace(handler)
+	return it != nil && (it.waitsForCause() || it.keepsMarker() && it.result.Err == nil)
+}
+
+// latestPlace returns nil if no place of the handler has a result yet.
+func (h *Host) latestPlace(handler string) *item {
 	for _, it := range slices.Backward(h.items) {
 		if it.reported && it.handles(handler) {
-			return it.waitsForCause() || it.keepsMarker
+			return it
 		}
 	}
-	return false
+	return nil
 }
 
 // warnOfPostponed follows the failure of a task, which may have needed such a handler.

@@ -42,8 +42,9 @@ type item struct {
 	resumed          bool       // it ends a rolling update that an earlier run began
 	onlyHousekeeping bool       // it ends a rolling update whose work is all housekeeping
 
-	precedesCause *bool // nil until [item.waitsForCause] has decided; [chainBuilder.replan] may revoke that
-	keepsMarker   bool  // see [item.precedesPendingWork]
+	precedesCause   *bool       // nil until [item.waitsForCause] has decided; [chainBuilder.replan] may revoke that
+	workAhead       pendingWork // see [item.pendingWorkAhead]
+	precedesUndrain bool        // see [Update.takeWaitingHandlers]
 
 	// Written by [observations]. The lookahead and the [probeIndex] only copy one, or give an empty one to
 	// an item without a probe.

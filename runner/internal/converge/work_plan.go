@@ -74,7 +74,7 @@ func (it *item) planFrom(output string) (p plan) {
 	if p.err != nil {
 		return p
 	}
-	if output == program.Pending && it.precedesPendingWork() {
+	if output == program.Pending && it.keepsMarker() {
 		p.change = it.marker().WithoutRemoval(p.change)
 	}
 	if err := p.change.Validate(); err != nil {

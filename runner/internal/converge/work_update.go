@@ -74,8 +74,9 @@ func (u *Update) probe(ctx context.Context) error {
 	u.Changes = !complete || differ(u.known)
 	u.Resumed = differ(p.marker)
 	u.OfLaterStage = u.Resumed && !u.Changes && p.belongsToLaterStage()
-	if !u.OfLaterStage {
+	if u.Resumed && !u.OfLaterStage {
 		u.takeWaitingHandlers()
+		u.Changes = u.Changes || differ(u.known)
 	}
 	if !u.due() {
 		u.reportInSync()

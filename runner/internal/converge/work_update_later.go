@@ -56,14 +56,10 @@ func (u *Update) waitingHandlers() []*item {
 }
 
 // takeWaitingHandlers makes them run here, since the host is about to go back into service and may be down without them.
-// After a takeover, their markers may not be known yet.
+// It marks all work, since the markers may not be known yet after a takeover.
 func (u *Update) takeWaitingHandlers() {
-	if !u.Resumed {
-		return
-	}
-	u.Changes = u.Changes || len(u.waitingHandlers()) > 0
 	for _, it := range descendants(u.part.work) {
-		it.precedesCause = new(false)
+		it.precedesUndrain = u.Resumed
 	}
 }
 

@@ -192,7 +192,9 @@ func (it *item) restore() {
 	it.verdict = verdict{reported: true, differs: v.Differs, unknown: v.Unknown, rescuable: v.Rescuable, result: program.Result{
 		Changed: v.Changed, Skipped: v.Skipped, Err: v.Err.Unpack(), Status: v.Status, Stdout: v.Stdout, Stderr: v.Stderr, Cut: v.Cut,
 	}}
-	it.keepsMarker = v.KeepsMarker
+	if v.KeepsMarker {
+		it.workAhead = pendingTask // its kind no longer matters
+	}
 	if v.Changed {
 		it.noteNotified()
 		it.noteEarlyRun()
@@ -274,7 +276,7 @@ func (h *Host) progress() journal.Progress {
 		progress.Verdicts = append(progress.Verdicts, journal.Verdict{
 			Key: it.journalKey(), Round: p.round, Differs: it.differs, Unknown: it.unknown, Rescuable: it.rescuable,
 			Changed: r.Changed, Skipped: r.Skipped, Err: p.Log.Pack(r.Err), Status: r.Status, Stdout: r.Stdout, Stderr: r.Stderr, Cut: r.Cut,
-			Before: it.before, Exact: it.exact && r.Changed, KeepsMarker: it.keepsMarker,
+			Before: it.before, Exact: it.exact && r.Changed, KeepsMarker: it.workAhead != noWork,
 		})
 	}
 	m.unsaved = nil
@@ -322,7 +324,7 @@ func (p plan) inDoubt() bool {
 	if s.Guarded {
 		return it.cutOff() && p.inSync()
 	}
-	return p.change.Always && !s.Handles && !it.keepsMarker && !s.ReadOnly && it.intended()
+	return p.change.Always && !s.Handles && !it.keepsMarker() && !s.ReadOnly && it.intended()
 }
 
 // cutOff reports whether an earlier worker has killed the item's script when it was stopped.
