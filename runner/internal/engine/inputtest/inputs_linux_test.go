@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/runner/internal/engine/inputtest/library"
+	library "github.com/hrun-dev/hrun/runner/internal/engine/inputtest/library_test"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"

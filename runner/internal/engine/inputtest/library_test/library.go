@@ -1,4 +1,6 @@
 // Package library has effects for the recipes of package inputtest, whose source then does not show them.
+//
+// The name of its directory makes hrun take it for a user's code; see program.IsOwn.
 package library
 
 import (
