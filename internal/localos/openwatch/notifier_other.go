@@ -8,8 +8,11 @@ func (*notifier) add(string) bool    { return false }
 func (*notifier) queued() int        { return 0 }
 func (*notifier) stop([]mark) []Read { return nil }
 
-// Unread only calls the function.
-func Unread(_ []string, fn func()) map[string]bool {
-	fn()
-	return nil
-}
+// FirstUse watches nothing.
+type FirstUse struct{}
+
+// WatchFirstUse does nothing.
+func WatchFirstUse([]string) FirstUse { return FirstUse{} }
+
+// Stop returns nil, since any file may have been read.
+func (FirstUse) Stop() (unread map[string]bool) { return nil }

@@ -127,7 +127,7 @@ func TestReadHasTheMarkBeforeItsOpen(t *testing.T) {
 	}
 }
 
-func TestUnreadGoesByTheFirstUse(t *testing.T) {
+func TestFirstUse(t *testing.T) {
 	dir := t.TempDir()
 	write := func(name string) { must(t, os.WriteFile(dir+"/"+name, []byte("text"), 0o600)) }
 	want := map[string]bool{"unused": true, "written first": true, "replaced": true, "read first": false}
@@ -136,15 +136,15 @@ func TestUnreadGoesByTheFirstUse(t *testing.T) {
 		write(name)
 		files = append(files, dir+"/"+name)
 	}
-	unread := Unread(files, func() {
-		write("written first")
-		write("next")
-		must(t, os.Rename(dir+"/next", dir+"/replaced"))
-		for _, name := range []string{"written first", "replaced", "read first"} {
-			read(t, dir+"/"+name)
-		}
-		write("read first")
-	})
+	watch := WatchFirstUse(files)
+	write("written first")
+	write("next")
+	must(t, os.Rename(dir+"/next", dir+"/replaced"))
+	for _, name := range []string{"written first", "replaced", "read first"} {
+		read(t, dir+"/"+name)
+	}
+	write("read first")
+	unread := watch.Stop()
 	want["missing"] = false
 	for name := range want {
 		if unread[dir+"/"+name] != want[name] {

@@ -62,11 +62,14 @@ func (b build) mayHaveWritten(size int64, modified time.Time) bool {
 func (g *Guard) Build(run func()) {
 	g.find()
 	g.forgetChanged()
-	unread := openwatch.Unread(slices.Collect(maps.Keys(g.files)), func() {
-		g.latest.start = time.Now()
-		g.latest.written = readcount.MostWritten(run)
-		g.latest.end = time.Now()
-	})
+	defer g.noteWrites(openwatch.WatchFirstUse(slices.Collect(maps.Keys(g.files)))) // a build may panic
+	g.latest.start = time.Now()
+	g.latest.written = readcount.MostWritten(run)
+	g.latest.end = time.Now()
+}
+
+func (g *Guard) noteWrites(watch openwatch.FirstUse) {
+	unread := watch.Stop()
 	for path, f := range g.files {
 		f.wasRead = f.wasRead || !unread[path]
 		now := read(path)
