@@ -149,7 +149,7 @@ func (c *call) watchRole(work *GoWork, first Arrival, seen int64) *builtSteps {
 		return nil
 	}
 	role := &builtRole{
-		at: time.Now(), seen: seen, counts: map[string]bool{}, kept: map[string]bool{}, conceal: c.run.conceal,
+		at: filestamp.Now(), seen: seen, counts: map[string]bool{}, kept: map[string]bool{}, conceal: c.run.conceal,
 		scope: c.scope, arrival: c.repeatedArrival(first), follow: func() {}, builds: buildSteps{starts: &c.run.buildStarts},
 	}
 	role.again = func() (*GoWork, error) {

@@ -70,11 +70,11 @@ func TestHiddenResultStaysHiddenOnOtherWorkers(t *testing.T) {
 func TestWorkersRefuseWhatOnlyTheRunShows(t *testing.T) {
 	t.Parallel()
 	for task, want := range map[string]string{
-		"pause: {prompt: sure}":          "pause cannot wait for input",
-		`pause: {seconds: "{{ omit }}"}`: "pause cannot wait for input",
-		"meta: clear_host_errors":        "clear_host_errors cannot be used",
-		"meta: refresh_inventory":        "refresh_inventory cannot be used",
-		"{ping: , delegate_to: b1}":      "a1 cannot delegate to b1",
+		"pause: {prompt: sure}":                                            "pause cannot wait for input",
+		`pause: {seconds: "{{ omit }}"}`:                                   "pause cannot wait for input",
+		"meta: clear_host_errors":                                          "clear_host_errors cannot be used",
+		"meta: refresh_inventory":                                          "refresh_inventory cannot be used",
+		"{ping: , delegate_to: b1}":                                        "a1 cannot delegate to b1",
 		"{set_fact: {x: 1}, delegate_to: localhost, delegate_facts: true}": "would set the facts of localhost at once",
 		`debug: {msg: "{{ vars['host' ~ 'vars'].b1.dir }}"}`:               "b1 is on another worker",
 		`debug: {msg: "{{ lookup('password', root ~ '/password') }}"}`:     "each worker would generate a different password",

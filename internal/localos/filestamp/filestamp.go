@@ -13,6 +13,9 @@ import (
 // tick is the coarsest resolution that the times of a file system may have.
 const tick = 2 * time.Second
 
+// maxLag is that of the kernel's clock for files.
+const maxLag = 20 * time.Millisecond
+
 // Stamp is the state of a file or a directory, which need not exist.
 type Stamp struct {
 	path   string
@@ -63,9 +66,8 @@ func (s status) isRecent() bool { return time.Since(time.Unix(s.changed.Unix()))
 // ChangedSince reports whether a file or its attributes have changed since about some time. It can miss that on
 // a file system with coarse times, or with a clock of its own.
 func ChangedSince(path string, since time.Time) bool {
-	const lag = 20 * time.Millisecond // of the kernel's clock for files
 	s := statusOf(path)
-	return time.Unix(s.changed.Unix()).After(since.Add(-lag))
+	return time.Unix(s.changed.Unix()).After(since.Add(-maxLag))
 }
 
 func statusOf(path string) status {

@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"golang.org/x/sys/unix"
 )
@@ -59,5 +60,27 @@ func TestMissingFileThatBecomesAPipe(t *testing.T) {
 	must(t, unix.Mkfifo(file, 0o600))
 	if missing.Current() || !Take(file).Current() { // opening it would block
 		t.Error("the pipe is new, and has not changed since")
+	}
+}
+
+func TestNowSeparatesEarlierFilesFromLaterOnes(t *testing.T) {
+	dir := t.TempDir()
+	written := func() time.Time {
+		f, err := os.CreateTemp(dir, "")
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer f.Close()
+		info, err := f.Stat()
+		if err != nil {
+			t.Fatal(err)
+		}
+		return info.ModTime()
+	}
+	for range 20 {
+		before, now, after := written(), Now(), written()
+		if before.After(now) || !after.After(now) {
+			t.Fatalf("the times are %v, %v and %v", before, now, after)
+		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/localos/fileaccess"
+	"github.com/hrun-dev/hrun/internal/localos/filestamp"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
@@ -27,7 +28,7 @@ type madeFiles struct {
 	lacked bool            // the recipe has waited for a missing file, so there are no old values
 }
 
-func newMadeFiles() madeFiles { return madeFiles{since: time.Now(), makers: map[string]bool{}} }
+func newMadeFiles() madeFiles { return madeFiles{since: filestamp.Now(), makers: map[string]bool{}} }
 
 // stopAfterFailedMakers follows the comparison of a stage. One worker cannot stop a distributed run.
 func (c *comparison) stopAfterFailedMakers(ctx context.Context) {

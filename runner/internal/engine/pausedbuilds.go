@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/localos/filestamp"
 	"github.com/hrun-dev/hrun/internal/localos/readcount"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/pausedbuild"
@@ -61,7 +62,9 @@ func (b *builder) beforeStage(s *recipes.Stage) {
 		b.pauseFor(at)
 		b.restoreSavedValues(b.buildWhole)
 	}
-	b.stageStarted = time.Now()
+	if b.mayChangeFiles(b.last, at) {
+		b.stageStarted = filestamp.Now()
+	}
 }
 
 // pauseFor starts the builds for the stage at an index, or notes why it cannot.
