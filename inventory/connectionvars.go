@@ -169,8 +169,8 @@ func (r *variableReader) splitAddress(c *Connection, name string) {
 	if v.node.IsTemplate() && c.Address == "" { // the host's name may be another machine
 		r.check(v, value.Unsupported(errors.New("the result of its template is empty")))
 	}
-	if at := strings.LastIndexByte(c.Address, '@'); at >= 0 {
-		c.User, c.Address = cmp.Or(c.User, c.Address[:at]), c.Address[at+1:]
+	if user, address, found := strings.CutLast(c.Address, "@"); found {
+		c.User, c.Address = cmp.Or(c.User, user), address
 	}
 	if _, port, err := hostrange.SplitPort(c.Address); err == nil && port != 0 {
 		r.check(v, value.Unsupported(fmt.Errorf("%q has a port, which belongs in ansible_port", c.Address)))

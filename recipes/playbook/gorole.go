@@ -432,10 +432,10 @@ func (r *goRole) placeOf(s *program.Step) value.Place {
 		return known.(value.Place)
 	}
 	at, text := value.Place{File: r.Dir, Base: r.Dir}, s.Caller.String()
-	if i := strings.LastIndex(text, ":"); i >= 0 {
-		dir := program.SourceDir(r.outer.Context(), r.outer.Inventory, text[:i])
-		at.File = filepath.Join(cmp.Or(dir, r.Dir), filepath.Base(text[:i]))
-		at.Line, _ = strconv.Atoi(text[i+1:])
+	if file, line, found := strings.CutLast(text, ":"); found {
+		dir := program.SourceDir(r.outer.Context(), r.outer.Inventory, file)
+		at.File = filepath.Join(cmp.Or(dir, r.Dir), filepath.Base(file))
+		at.Line, _ = strconv.Atoi(line)
 	}
 	r.places.Store(s.Caller, at)
 	return at

@@ -42,12 +42,12 @@ func parseSubject(text string) (subject, error) {
 
 // splitLine splits PATH:LINE. The line is 0 for any other text.
 func splitLine(text string) (path string, line int) {
-	i := strings.LastIndexByte(text, ':')
-	line, err := strconv.Atoi(text[i+1:])
-	if i < 0 || err != nil || line < 1 {
+	name, number, _ := strings.CutLast(text, ":")
+	line, err := strconv.Atoi(number)
+	if err != nil || line < 1 {
 		return text, 0
 	}
-	return text[:i], line
+	return name, line
 }
 
 func isPath(text string) bool {

@@ -155,9 +155,9 @@ func load(c Context, path string, fresh credential) (got credential, complete bo
 		return fresh, false, nil
 	}
 	got.password = strings.TrimRightFunc(string(content), unicode.IsSpace)
-	if i := strings.LastIndex(got.password, " salt="); i >= 0 {
-		got.salt, got.ident, _ = strings.Cut(got.password[i+len(" salt="):], " ident=")
-		got.password = got.password[:i]
+	if password, rest, found := strings.CutLast(got.password, " salt="); found {
+		got.salt, got.ident, _ = strings.Cut(rest, " ident=")
+		got.password = password
 	}
 	if decrypted {
 		c.Conceal(got.password)

@@ -79,8 +79,8 @@ func errMissing(names []string) error {
 
 func list(names []string) string {
 	text := strings.ReplaceAll(strings.Join(names, ", "), FreeForm, "free-form text")
-	if i := strings.LastIndex(text, ", "); i >= 0 {
-		return text[:i] + " and " + text[i+2:]
+	if others, last, found := strings.CutLast(text, ", "); found {
+		return others + " and " + last
 	}
 	return text
 }

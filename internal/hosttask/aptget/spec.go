@@ -73,10 +73,8 @@ func compareVersions(a, b string) int {
 		if before, after, ok := strings.Cut(v, ":"); ok {
 			epoch, v = before, after
 		}
-		if i := strings.LastIndexByte(v, '-'); i >= 0 {
-			return epoch, v[:i], v[i+1:]
-		}
-		return epoch, v, ""
+		upstream, revision, _ = strings.CutLast(v, "-")
+		return epoch, upstream, revision
 	}
 	ae, au, ar := split(a)
 	be, bu, br := split(b)

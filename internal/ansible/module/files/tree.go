@@ -158,8 +158,8 @@ func parseTree(got string) (root hostfile.File, all []item, err error) {
 	}
 	const separator = recordEnd + "sums" + recordEnd
 	records, sums := strings.TrimPrefix(rest, "\n"), ""
-	if at := strings.LastIndex(records, separator); at >= 0 { // a link's target may look the same
-		records, sums = records[:at], records[at+len(separator):]
+	if before, after, found := strings.CutLast(records, separator); found { // a link's target may look the same
+		records, sums = before, after
 	}
 	digests, targets := parseSums(sums), map[string]string{}
 	for left := strings.Split(records, recordEnd); len(left) > 0; left = left[1:] {

@@ -7,8 +7,8 @@ type socket struct{ address, port string }
 
 // socketAt takes ADDRESS:PORT.
 func socketAt(local string) socket {
-	colon := strings.LastIndexByte(local, ':')
-	return socket{local[:colon], local[colon+1:]}
+	address, port, _ := strings.CutLast(local, ":")
+	return socket{address, port}
 }
 
 func (s socket) String() string { return s.address + ":" + s.port }
