@@ -18,6 +18,7 @@ type File struct {
 
 	hostFields func() map[string]bool // the names of the package's fields that point to a host
 	links      func() links
+	generics   func() map[generic]bool // of the package
 }
 
 // sibling is another file of the package.
@@ -26,10 +27,15 @@ type sibling struct {
 	syntax func() *ast.File
 }
 
-// Parse reads a file. Siblings returns the other files of its package. Invalid source counts as
-// empty, since it has been edited after it was compiled.
+// Parse reads a file. Siblings returns the other files of its package, and may be nil. Invalid source
+// counts as empty, since it has been edited after it was compiled.
 func Parse(source []byte, siblings func() [][]byte) *File {
 	f := &File{lines: token.NewFileSet()}
+	if siblings == nil {
+		siblings = func() [][]byte { return nil }
+	}
+	siblings = sync.OnceValue(siblings)
+	f.generics = sync.OnceValue(func() map[generic]bool { return genericsIn(append([][]byte{source}, siblings()...)...) })
 	f.syntax = f.parse(source)
 	f.bodies = sync.OnceValue(f.readBodies)
 	f.hostFields = sync.OnceValue(f.readHostFields)
@@ -48,6 +54,7 @@ func (f *File) parse(source []byte) *ast.File {
 	if err != nil {
 		return &ast.File{Name: ast.NewIdent("_")}
 	}
+	f.dropTypeArguments(syntax)
 	return syntax
 }
 
@@ -70,7 +77,7 @@ func (f *File) filesWith(texts ...string) []*ast.File {
 func (f *File) declarationOf(e ast.Expr) *ast.FuncDecl {
 	found := declarationsOf(e, f.syntax)
 	if len(found) == 0 && nameOf(e) != "" {
-		found = declarationsOf(e, f.filesWith(" "+nameOf(e)+"(")...)
+		found = declarationsOf(e, f.filesWith(" "+nameOf(e)+"(", " "+nameOf(e)+"[")...)
 	}
 	if len(found) != 1 {
 		return nil

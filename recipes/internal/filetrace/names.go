@@ -97,6 +97,8 @@ func (all names) of(e ast.Node, around []ast.Node) name {
 		}
 	case *ast.IndexExpr:
 		return all.of(e.X, around)
+	case *ast.IndexListExpr:
+		return all.of(e.X, around)
 	case *ast.SliceExpr:
 		return all.of(e.X, around)
 	case *ast.StarExpr:
