@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/hrun-dev/hrun/internal/config/roster"
+	"github.com/hrun-dev/hrun/internal/text/stable"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -36,7 +37,7 @@ func Scoped(inv *inventory.Inventory, h inventory.Host) inventory.Host {
 	sum := sha256.New()
 	for _, other := range roster.Hosts(inv) {
 		if other.Connection.Kind != inventory.Local {
-			_, _ = fmt.Fprintf(sum, "%q %q %d\n", other.Name, other.Connection.Address, other.Connection.Port) // writing to a hash never fails
+			_, _ = fmt.Fprintf(sum, "%s %s %d\n", stable.Quote(other.Name), stable.Quote(other.Connection.Address), other.Connection.Port) // writing to a hash never fails
 		}
 	}
 	h.Connection.Scope = hex.EncodeToString(sum.Sum(nil)[:8])

@@ -19,6 +19,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/text/stable"
 )
 
 // Kind is the kind of a node.
@@ -173,9 +174,9 @@ func (n Node) Fingerprint(w io.Writer) { n.fingerprint(w, false) }
 func (n Node) fingerprint(w io.Writer, source bool) {
 	source = source || n.IsSource()
 	if source {
-		_, _ = fmt.Fprintf(w, "%q", n.Place.Base)
+		_, _ = io.WriteString(w, stable.Quote(n.Place.Base))
 	}
-	_, _ = fmt.Fprintf(w, "%d%q%d,%d;", n.Kind, n.Text, len(n.Items), len(n.Pairs))
+	_, _ = fmt.Fprintf(w, "%d%s%d,%d;", n.Kind, stable.Quote(n.Text), len(n.Items), len(n.Pairs))
 	for _, item := range n.Items {
 		item.fingerprint(w, source)
 	}
@@ -183,7 +184,7 @@ func (n Node) fingerprint(w io.Writer, source bool) {
 		return
 	}
 	for _, e := range slices.SortedFunc(slices.Values(n.Pairs), func(a, b Entry) int { return cmp.Compare(a.Key, b.Key) }) {
-		_, _ = fmt.Fprintf(w, "%q", e.Key)
+		_, _ = io.WriteString(w, stable.Quote(e.Key))
 		e.Value.fingerprint(w, source)
 	}
 }

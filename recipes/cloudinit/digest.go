@@ -5,6 +5,8 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+
+	"github.com/hrun-dev/hrun/internal/text/stable"
 )
 
 // Digest returns 16 hexadecimal digits that identify the seed without revealing
@@ -15,7 +17,7 @@ func (s Seed) Digest() string { return cmp.Or(s.SameAs, digest(s.Files()...)) }
 func digest(files ...SeedFile) string {
 	sum := sha256.New()
 	for _, f := range files {
-		_, _ = fmt.Fprintf(sum, "%q %q\n", f.Name, f.Content)
+		_, _ = fmt.Fprintln(sum, stable.Quote(f.Name), stable.Quote(f.Content))
 	}
 	return hex.EncodeToString(sum.Sum(nil)[:8])
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/hosttask/filetree"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/text/stable"
 	"github.com/hrun-dev/hrun/recipes/secrets"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -82,7 +83,7 @@ func (c *contents) add(name string, e entry) error {
 		return fmt.Errorf("the release has two files called %s", name)
 	}
 	c.entries[name] = e
-	sum := sha256.Sum256(fmt.Appendf(nil, "%s %q %d %q %q %s", c.digest, name, e.mode, e.target, e.source.File.SHA256, e.source.Text))
+	sum := sha256.Sum256(fmt.Appendf(nil, "%s %s %d %s %q %s", c.digest, stable.Quote(name), e.mode, stable.Quote(e.target), e.source.File.SHA256, e.source.Text))
 	c.digest = fmt.Sprintf("%x", sum)
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/stable"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 )
@@ -38,7 +39,7 @@ func (s Service) unitName() string       { return s.Name + ".service" }
 
 // digest leaves out the values of the secrets, so that nobody can test guesses against a release's name.
 func (s Service) digest(files contents) string {
-	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %q %q", files.digest, s.unit(""), s.environment(), slices.Sorted(maps.Keys(s.SecretEnvironment))))
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q %s %s %s", files.digest, stable.Quote(s.unit("")), stable.Quote(s.environment()), stable.Quote(slices.Sorted(maps.Keys(s.SecretEnvironment)))))
 	return fmt.Sprintf("%x", sum[:6])
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/localos/paths"
+	"github.com/hrun-dev/hrun/internal/text/stable"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -188,7 +189,7 @@ func (s *scan) inventory() {
 			if key.size == 0 || sums[key] == "" {
 				sums[key] = Fingerprint(n)
 			}
-			_, _ = fmt.Fprintf(sum, "%q %s", name, sums[key]) // never fails
+			_, _ = fmt.Fprintf(sum, "%s %s", stable.Quote(name), sums[key]) // never fails
 		}
 		s.entries[fmt.Sprintf("host %q %x", h.Name, sum.Sum(nil))] = true
 	}

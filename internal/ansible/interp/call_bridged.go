@@ -21,6 +21,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/text/spelling"
+	"github.com/hrun-dev/hrun/internal/text/stable"
 	"github.com/hrun-dev/hrun/internal/value/source"
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -241,7 +242,7 @@ func (b *bridgedCall) digest(t bridge.Task) string {
 		parts = append(parts, t.Name, c.driver.Mask(arguments))
 	}
 	return c.run.book.Applied().Moved.Digest(func(translated func(string) string) string {
-		return fmt.Sprintf("%x", sha256.Sum256([]byte(translated(fmt.Sprintf("%q", parts)))))
+		return fmt.Sprintf("%x", sha256.Sum256([]byte(translated(stable.Quote(parts)))))
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/localos/gitrepo"
+	"github.com/hrun-dev/hrun/internal/text/stable"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -64,7 +65,7 @@ func (b *Book) Of(project, origin, host string) *Description {
 const digestLength = 20
 
 func digest(parts ...string) string {
-	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q", parts)))[:digestLength]
+	return fmt.Sprintf("%x", sha256.Sum256([]byte(stable.Quote(parts))))[:digestLength]
 }
 
 // Close ends the descriptions. From then on, the book is only read.

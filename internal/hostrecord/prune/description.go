@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/effect/footprint"
 	"github.com/hrun-dev/hrun/internal/hosttask/builtin"
+	"github.com/hrun-dev/hrun/internal/text/stable"
 	"github.com/hrun-dev/hrun/tasks"
 )
 
@@ -21,7 +22,7 @@ type Key uint32
 
 // KeyOf returns the key of some texts.
 func KeyOf(parts ...string) Key {
-	sum := sha256.Sum256(fmt.Appendf(nil, "%q", parts))
+	sum := sha256.Sum256([]byte(stable.Quote(parts)))
 	return Key(binary.BigEndian.Uint32(sum[:]))
 }
 

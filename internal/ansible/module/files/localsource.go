@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/program/planinput"
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/stable"
 )
 
 // localSource is the source of synchronize on the control node. A program reads it, so a saved plan
@@ -99,7 +100,7 @@ func (l localSource) admit(names []string) error {
 func (l localSource) digest(items []string, fallback string) (string, error) {
 	sum := sha256.New()
 	for _, item := range items {
-		_, _ = fmt.Fprintf(sum, "%q\n", item) // a hash takes everything
+		_, _ = fmt.Fprintln(sum, stable.Quote(item)) // a hash takes everything
 		if len(item) < 2 || item[1] != 'f' {
 			continue
 		}

@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/text/stable"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/haproxy"
@@ -102,7 +103,7 @@ func (g Guard) store() store {
 	for name, body := range g.Proxy.Files {
 		bodies["files/"+name] = body
 	}
-	s := store{Dir: "/etc/haproxy", Wanted: fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q", bodies)))}
+	s := store{Dir: "/etc/haproxy", Wanted: fmt.Sprintf("%x", sha256.Sum256([]byte(stable.Quote(bodies))))}
 	for name := range bodies {
 		s.Files = append(s.Files, name)
 	}

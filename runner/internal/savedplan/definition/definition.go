@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/secret"
+	"github.com/hrun-dev/hrun/internal/text/stable"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -152,7 +152,7 @@ func (d *definer) value(v reflect.Value) {
 		}
 		d.WriteString("]")
 	case reflect.String:
-		d.WriteString(strconv.Quote(d.withoutSecrets(v.String())))
+		d.WriteString(stable.Quote(d.withoutSecrets(v.String())))
 	case reflect.Func, reflect.Chan, reflect.UnsafePointer: // not data
 	default:
 		_, _ = fmt.Fprintf(d, "%v", v) // a builder takes everything

@@ -1,0 +1,33 @@
+// Package stable formats text for digests that are stored, and so must not change with the release of Go.
+package stable
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/unicode/rangetable"
+)
+
+// Quote formats a value with the verb %q. That leaves each character as it is once Go knows it to be printable, so
+// Quote escapes those that are newer than Unicode 15.
+func Quote(v any) string {
+	quoted := fmt.Sprintf("%q", v)
+	if !strings.ContainsFunc(quoted, isNewer) {
+		return quoted
+	}
+	var b strings.Builder
+	for _, r := range quoted {
+		if isNewer(r) {
+			b.WriteString(strings.Trim(strconv.QuoteRuneToASCII(r), "'"))
+		} else {
+			b.WriteRune(r)
+		}
+	}
+	return b.String()
+}
+
+func isNewer(r rune) bool {
+	return r > unicode.MaxASCII && !unicode.Is(rangetable.Assigned("15.0.0"), r)
+}
