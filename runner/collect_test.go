@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -145,6 +146,30 @@ func TestAfterFillsAListThatABuildMayReset(t *testing.T) {
 		result, err := runner.New(clientHosts(t, "web"), runner.Options{}).Apply(t.Context(), y)
 		if err != nil || len(y.seen) != 1 || len(result.Warnings) > 0 {
 			t.Errorf("%+v; warnings: %q; error: %v", y, result.Warnings, err)
+		}
+	}
+}
+
+// The value outlives its build, so the build after a local stage already has it.
+func TestValueThatAfterSetsInALocalStageIsNoticed(t *testing.T) {
+	for _, reads := range []bool{false, true} {
+		version := new("")
+		a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+			if reads {
+				a.read("notes")
+			}
+			return a.onWeb(p, func(h *recipes.Host) {
+				h.After(h.Task(command.Read{Name: "version", Script: "printf 7"}), func(_ *recipes.Host, r recipes.Result) error {
+					*version = r.Stdout
+					return nil
+				})
+				h.Do(file.Content{Path: a.dir + "/out/version", Body: "v=" + *version})
+			})
+		})
+		a.write("notes", "unchanged")
+		result, err := a.client.Apply(t.Context(), a)
+		if !strings.Contains(fmt.Sprint(err, result.Warnings), "is built differently now that a function of After has set") || reads && err != nil {
+			t.Errorf("reads: %t; warnings: %q; error: %v", reads, result.Warnings, err)
 		}
 	}
 }

@@ -217,7 +217,7 @@ func (b *builder) afterStage(ctx context.Context, s *recipes.Stage) bool {
 	b.dropReserve()
 	if err == nil {
 		c.stopAfterFailedMakers(ctx)
-		err = b.settersAfterStage(ctx, len(c.changes) > 0)
+		err = c.settersAfterStage(ctx)
 	}
 	b.endComparison()
 	b.stale = b.failure(cmp.Or(c.checkWritten(), err))

@@ -117,20 +117,34 @@ func (b *builder) settersBeforeStages(ctx context.Context) error {
 }
 
 // settersAfterStage checks the running build.
-func (b *builder) settersAfterStage(ctx context.Context, changedLocally bool) error {
-	called, ambiguous := b.setters.take(settersOf(b.last))
+func (c *comparison) settersAfterStage(ctx context.Context) error {
+	called, ambiguous := c.setters.take(settersOf(c.last))
 	for _, s := range ambiguous {
-		b.run.events.Warn(warning.AfterVariable.Labelf("%s: a function of After may set %s, which the build reads before that; "+
+		c.run.events.Warn(warning.AfterVariable.Labelf("%s: a function of After may set %s, which the build reads before that; "+
 			"give its tasks different names, so that hrun can test whether that matters", s.Caller.Short(), s.Field))
 	}
-	if len(settersOf(b.last)) == 0 || b.outdated || !called && !changedLocally {
+	changedLocally := len(c.changes) > 0
+	if len(settersOf(c.last)) == 0 || c.outdated || !called && !changedLocally {
 		return nil
 	}
-	b.accept(b.last) // a task may hold a pointer to the field
-	if changedLocally {
-		b.acceptLocalFiles()
+	c.accept(c.last) // a task may hold a pointer to the field
+	if changedLocally && (!called || c.probeForReads() || c.mayUseFiles()) {
+		if called {
+			c.warnOfLastingValues(ctx)
+		}
+		c.acceptLocalFiles()
 	}
-	return b.checkSetters(ctx)
+	return c.checkSetters(ctx)
+}
+
+// warnOfLastingValues is for a value that outlives its build, as in a package variable. No build tells that from a local file.
+func (c *comparison) warnOfLastingValues(ctx context.Context) {
+	other, _ := c.lastingSetterDifference(ctx, nil) // see [builder.acceptLocalFiles] for an error
+	other = other.FromLinesOf(c.valuesOf(c.last, c.at+1))
+	if len(other) > 0 {
+		c.run.events.Warn(warning.AfterVariable.Labelf("%s is built differently now that a function of After has set %s; unless a local file is the cause, "+
+			"add that work inside the function, or use Play.Result in a later stage", other.Step(), c.setters.describe()))
+	}
 }
 
 // acceptLocalFiles leaves what has changed with the control node, and any error, to [comparison].
