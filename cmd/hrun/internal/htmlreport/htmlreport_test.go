@@ -67,11 +67,11 @@ func TestPage(t *testing.T) {
 		"<h1>2 hosts failed, 1 host unreachable, 2 changes made</h1>": 1,
 		`<span class="hosts">web[007-008]</span>`:                     1,
 		`<span class="hosts">web[004,012]</span>`:                     1,
-		"unknown directive":                                           1,
-		`<span class="add">&#43;workers 4;`:                           2, // of the change, and of the failure
-		`<details class="item" data-tones="failed">`:                  2,
-		`<details class="item" data-tones="unreachable">`:             1,
-		"default-src &#39;none&#39;":                                  1,
+		"unknown directive":                               1,
+		`<span class="add">&#43;workers 4;`:               2, // of the change, and of the failure
+		`<details class="item" data-tones="failed">`:      2,
+		`<details class="item" data-tones="unreachable">`: 1,
+		"default-src &#39;none&#39;":                      1,
 	} {
 		if got := strings.Count(page, text); got != want {
 			t.Errorf("%s occurs %d times, want %d", text, got, want)
