@@ -165,7 +165,7 @@ func (s *scan) inventory() {
 	}
 	for _, group := range all.Groups() {
 		members, _ := all.Members(fmt.Sprint(group))
-		s.entries[fmt.Sprintf("group %q %q", group, members)] = true
+		s.entries[fmt.Sprintf("group %s %s", stable.Quote(group), stable.Quote(members))] = true
 	}
 	type collection struct {
 		items *value.Node
@@ -191,7 +191,7 @@ func (s *scan) inventory() {
 			}
 			_, _ = fmt.Fprintf(sum, "%s %s", stable.Quote(name), sums[key]) // never fails
 		}
-		s.entries[fmt.Sprintf("host %q %x", h.Name, sum.Sum(nil))] = true
+		s.entries[fmt.Sprintf("host %s %x", stable.Quote(h.Name), sum.Sum(nil))] = true
 	}
 }
 
@@ -206,7 +206,7 @@ func (s *scan) settings() {
 	}
 	flags := []bool{config.Merge, config.Native, r.LegacyValues, r.ForceHandlers, set.NoInjectedFacts, set.SmartGathering, set.MissingHandlersWarn}
 	keywords := Fingerprint(value.Node{Kind: value.Mapping, Pairs: set.Keywords})
-	s.entries[fmt.Sprintf("settings %t %s %q %q %s", flags, private, set.Managed, set.FactModules, keywords)] = true
+	s.entries[fmt.Sprintf("settings %t %s %s %q %s", flags, private, stable.Quote(set.Managed), set.FactModules, keywords)] = true
 	if set.AnsibleVersion != "" {
 		s.entries["version "+set.AnsibleVersion] = true
 	}
@@ -250,7 +250,7 @@ func (s *scan) add(label, path string) {
 			s.sums[path], err = s.sum(path, info.Size())
 			s.err = errors.Join(s.err, err)
 		}
-		s.files[path] = append(s.files[path], fmt.Sprintf("%q %s", label, s.sums[path]))
+		s.files[path] = append(s.files[path], fmt.Sprintf("%s %s", stable.Quote(label), s.sums[path]))
 	case info.IsDir() && !slices.Contains(s.open, paths.Real(path)):
 		entries, err := os.ReadDir(path)
 		s.open = append(s.open, paths.Real(path))

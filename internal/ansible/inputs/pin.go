@@ -15,6 +15,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program/planinput"
+	"github.com/hrun-dev/hrun/internal/text/stable"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -181,7 +182,7 @@ func (r *Run) pinInventory(in *planinput.Inputs, m *Mentions, flow *dataflow.Gra
 		idle := !readsGroups(flow)
 		for _, group := range all.Groups() {
 			members, _ := all.Members(fmt.Sprint(group))
-			in.Unless(idle).Add(fmt.Sprint("group ", group), fmt.Sprintf("%q", members))
+			in.Unless(idle).Add(fmt.Sprint("group ", group), stable.Quote(members))
 		}
 	}
 }

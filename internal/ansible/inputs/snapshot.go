@@ -8,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/checkout"
 	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program/planinput"
+	"github.com/hrun-dev/hrun/internal/text/stable"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -65,7 +66,7 @@ func (r *Run) deferInventory(in *planinput.Inputs) {
 	}
 	for _, group := range all.Groups() {
 		members, _ := all.Members(fmt.Sprint(group))
-		in.Deferred().Add(planinput.Groups, fmt.Sprintf("%q %q", group, members))
+		in.Deferred().Add(planinput.Groups, fmt.Sprintf("%s %s", stable.Quote(group), stable.Quote(members)))
 	}
 	r.pinAnswers(in)
 }

@@ -18,6 +18,11 @@ func (f *File) digestOf(function ast.Expr, declaration ast.Node) string {
 // writeWords writes the names and literals in some code, and in the functions that it calls.
 func (f *File) writeWords(w io.Writer, code, declaration ast.Node, seen map[*ast.BlockStmt]bool) {
 	for n := range ast.Preorder(code) {
+		if arguments, has := f.typeArguments.Load(n); has {
+			for _, argument := range arguments.([]ast.Expr) {
+				f.writeWords(w, argument, declaration, seen)
+			}
+		}
 		switch n := n.(type) {
 		case *ast.Ident:
 			fmt.Fprintln(w, n.Name)

@@ -51,15 +51,17 @@ func (f *File) dropTypeArguments(file *ast.File) {
 
 func (f *File) withoutTypeArguments(e ast.Expr) ast.Expr {
 	var function ast.Expr
+	var arguments []ast.Expr
 	switch e := e.(type) {
 	case *ast.IndexExpr:
-		function = e.X
+		function, arguments = e.X, []ast.Expr{e.Index}
 	case *ast.IndexListExpr:
-		function = e.X
+		function, arguments = e.X, e.Indices
 	}
 	_, isMethod := function.(*ast.SelectorExpr)
 	if function == nil || !f.generics()[generic{nameOf(function), isMethod}] {
 		return e
 	}
+	f.typeArguments.Store(function, arguments)
 	return function
 }

@@ -2,6 +2,7 @@
 package definition
 
 import (
+	"encoding/json"
 	"fmt"
 	"reflect"
 	"slices"
@@ -112,7 +113,7 @@ func (d *definer) value(v reflect.Value) {
 		if inner, ok := replacement(v.Elem()); ok {
 			d.value(inner)
 		} else if !v.IsNil() {
-			d.WriteString(v.Elem().Type().Name() + " ")
+			d.WriteString(storedName(v.Elem().Type()) + " ")
 			d.value(v.Elem())
 		}
 	case reflect.Pointer:
@@ -186,4 +187,12 @@ func isSet(field reflect.StructField, v reflect.Value) bool {
 		}
 	}
 	return false
+}
+
+// storedName returns the name that a type has in plans. Go 1.27 has made json.RawMessage an alias.
+func storedName(t reflect.Type) string {
+	if t == reflect.TypeFor[json.RawMessage]() {
+		return "RawMessage"
+	}
+	return t.Name()
 }
