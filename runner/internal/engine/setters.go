@@ -141,6 +141,14 @@ func (c *comparison) settersAfterStage(ctx context.Context) error {
 func (c *comparison) warnOfLastingValues(ctx context.Context) {
 	other, _ := c.lastingSetterDifference(ctx, nil) // see [builder.acceptLocalFiles] for an error
 	other = other.FromLinesOf(c.valuesOf(c.last, c.at+1))
+	if len(other) == 0 {
+		return
+	}
+	play, err := c.buildToCompare(c.facts)
+	if err != nil {
+		return
+	}
+	other = other.Within(c.valuesOf(play, c.at+1)) // a step that is gone may have made its file
 	if len(other) > 0 {
 		c.run.events.Warn(warning.AfterVariable.Labelf("%s is built differently now that a function of After has set %s; unless a local file is the cause, "+
 			"add that work inside the function, or use Play.Result in a later stage", other.Step(), c.setters.describe()))
