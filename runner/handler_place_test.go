@@ -527,3 +527,42 @@ func TestPendingHandlerAndPendingWork(t *testing.T) {
 		})
 	}
 }
+
+// The second stage has left a drained, with a pending migration and restart. The first stage then has work for b.
+func TestHostIsNotUndrainedBeforeAPendingScript(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a", "b")
+	l.write("a", "unit", "1\n")
+	l.write("b", "unit", "1\n")
+	units := map[string]string{"a": "1", "b": "1"}
+	handler := func(h *recipes.Host, name string) *recipes.Handler {
+		log := l.path(h.Name, "log")
+		logs := func(word string) []tasks.Task {
+			return []tasks.Task{command.Run{Name: word, Script: action{Name: word, Log: log}.Do()}}
+		}
+		hd := h.Handler(name, action{Name: name, Log: log, Unless: l.path(h.Name, "no "+name)})
+		hd.Rolling = &recipes.Rolling{Name: "web", Before: logs("drain"), After: logs("undrain")}
+		return hd
+	}
+	site := recipe(func(p *recipes.Play) error {
+		p.Stage("install", p.Inventory.Hosts(), asRole(func(h *recipes.Host) { h.DoThen(l.word(h.Name, "unit", units[h.Name]), handler(h, "restart")) }))
+		p.Stage("configure", p.Inventory.Hosts(), asRole(func(h *recipes.Host) {
+			h.DoThen(l.word(h.Name, "conf", "good"), handler(h, "migrate"), handler(h, "restart"))
+		}))
+		return nil
+	})
+	l.write("a", "no migrate", "")
+	_, err := l.apply(t.Context(), runner.Options{}, site)
+	if err == nil {
+		t.Fatal("the first run has succeeded")
+	}
+	l.remove("a", "no migrate")
+	l.write("a", "log", "")
+	units["b"] = "2"
+	_, err = l.apply(t.Context(), runner.Options{}, site)
+	if got := l.read("a", "log"); got != "" || !strings.Contains(fmt.Sprint(err), "the host stays drained") {
+		t.Errorf("the log is %q; error: %v", got, err)
+	}
+	_, err = l.apply(t.Context(), runner.Options{Filter: recipes.Filter{Stages: []string{"configure"}}}, site)
+	l.expectLog("drain\nmigrate\nrestart\nundrain\n", err)
+}

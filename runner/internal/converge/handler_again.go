@@ -49,7 +49,7 @@ func (it *item) findPendingWork() (work pendingWork) {
 		_, isPending := it.host.handlers.found[other.Name]
 		for _, place := range all[cause:later] {
 			switch {
-			case isPending && place.runsScriptOf(other):
+			case isPending && place.runsScriptOf(other) && placeAfter(all[:own], 0, other.Name) < 0: // that place comes first
 				return pendingScript
 			case isPending && place.isConditionOf(other):
 				work = pendingTask
@@ -61,13 +61,14 @@ func (it *item) findPendingWork() (work pendingWork) {
 
 func (it *item) isConditionOf(m program.Marker) bool { return it.silent() && it.handles(m.Name) }
 
-// mustWaitForWork reports whether a place waits even if a task may need its service. A reboot brings no service
-// back, and one early run is enough for that.
+// cannotRunEarly reports whether the handler has to follow the pending work, unless this run notifies it.
+func (it *item) cannotRunEarly() bool {
+	return it.pendingWorkAhead() == pendingScript || it.keepsMarker() && it.reboots()
+}
+
+// mustWaitForWork reports whether a place waits even if a task may need its service. One early run is enough for that.
 func (it *item) mustWaitForWork(earlier []*item) bool {
-	if it.pendingWorkAhead() != pendingTask {
-		return it.pendingWorkAhead() == pendingScript
-	}
-	return it.reboots() || placeAfter(earlier, 0, it.marker().Name) >= 0
+	return it.cannotRunEarly() || it.keepsMarker() && placeAfter(earlier, 0, it.marker().Name) >= 0
 }
 
 // leavesPending reports whether the item does nothing about a marker whose probe has printed an output.

@@ -82,8 +82,9 @@ func (d *driver) notice(m program.Marker) (n program.Notice) {
 	if _, inYAML := m.Action.(program.Interpreted); inYAML && !foreseen && h.recovered() && h.handlers.notified[m.File()] {
 		pending = true
 	}
-	if place := h.latestPlace(m.Name); place != nil && place.keepsMarker() { // the flow would remove it
-		pending = false
+	if pending && h.recovered() && d.flow.frames() { // a lost worker's change may be reported after the handler's place has waited
+		place := h.latestPlace(m.Name)
+		pending = place == nil || !place.keepsMarker()
 	}
 	if why := h.markers.maybe[m.Name]; why != nil {
 		n.Maybe = why.Error()

@@ -32,7 +32,7 @@ func (it *item) waitsForCause() bool {
 	if it.precedesCause == nil {
 		it.precedesCause = new(it.hasBetterPlace(left.Origin))
 	}
-	return *it.precedesCause && (!it.precedesUndrain || it.pendingWorkAhead() == pendingScript)
+	return *it.precedesCause && (!it.precedesUndrain || it.cannotRunEarly())
 }
 
 // hasBetterPlace goes by the last observations, so a check and an apply agree only if it is called once.

@@ -209,6 +209,7 @@ func (u *Update) doWork(ctx context.Context) {
 		u.deferAgain()
 	}
 	u.host.do(ctx, u.part.work)
+	u.refuseEarlyUndrain(ctx)
 }
 
 // deferAgain drops the deferred tasks that [Update.probe] has built, since changes have come or will come in between.

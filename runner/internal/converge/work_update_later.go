@@ -3,6 +3,7 @@ package converge
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/hrun-dev/hrun/runner/report"
@@ -60,6 +61,18 @@ func (u *Update) waitingHandlers() []*item {
 func (u *Update) takeWaitingHandlers() {
 	for _, it := range descendants(u.part.work) {
 		it.precedesUndrain = u.Resumed
+	}
+}
+
+// refuseEarlyUndrain fails a host whose handler still waits for a script of a later stage, since it may be down.
+func (u *Update) refuseEarlyUndrain(ctx context.Context) {
+	for _, it := range descendants(u.part.work) {
+		if len(u.part.after) > 0 && it.precedesUndrain && it.waitsForCause() && it.pendingWorkAhead() == pendingScript {
+			first := u.part.after[0]
+			u.host.attempt(ctx, first, func() error {
+				return first.fail(fmt.Errorf("the host stays drained, since %s waits for a pending handler of a later stage; apply that stage alone first", it.step.Title))
+			})
+		}
 	}
 }
 
