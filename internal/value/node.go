@@ -176,7 +176,9 @@ func (n Node) fingerprint(w io.Writer, source bool) {
 	if source {
 		_, _ = io.WriteString(w, stable.Quote(n.Place.Base))
 	}
-	_, _ = fmt.Fprintf(w, "%d%s%d,%d;", n.Kind, stable.Quote(n.Text), len(n.Items), len(n.Pairs))
+	head := fmt.Appendf(make([]byte, 0, len(n.Text)+16), "%d", n.Kind)
+	head = stable.AppendQuote(head, n.Text)
+	_, _ = w.Write(fmt.Appendf(head, "%d,%d;", len(n.Items), len(n.Pairs)))
 	for _, item := range n.Items {
 		item.fingerprint(w, source)
 	}

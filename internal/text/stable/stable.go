@@ -28,6 +28,14 @@ func Quote(v any) string {
 	return b.String()
 }
 
+// AppendQuote is like [Quote] for a string, and usually allocates nothing.
+func AppendQuote(to []byte, s string) []byte {
+	if strings.ContainsFunc(s, isNewer) {
+		return append(to, Quote(s)...)
+	}
+	return strconv.AppendQuote(to, s)
+}
+
 func isNewer(r rune) bool {
 	return r > unicode.MaxASCII && !unicode.Is(rangetable.Assigned("15.0.0"), r)
 }

@@ -15,6 +15,14 @@ func TestQuote(t *testing.T) {
 	}
 }
 
+func TestAppendQuote(t *testing.T) {
+	for _, s := range []string{"", "é\n\xff", "a\U0001FAE9"} {
+		if got := string(AppendQuote([]byte("1"), s)); got != "1"+Quote(s) {
+			t.Errorf("got %s", got)
+		}
+	}
+}
+
 func TestEveryCharacterIsQuotedAsByGo126(t *testing.T) {
 	sum := sha256.New()
 	for r := range rune(unicode.MaxRune + 1) {
