@@ -13,8 +13,8 @@ import (
 // tick is the coarsest resolution that the times of a file system may have.
 const tick = 2 * time.Second
 
-// maxLag is that of the kernel's clock for files.
-const maxLag = 20 * time.Millisecond
+// MaxLag is how far the times of files may lag behind the clock.
+const MaxLag = 20 * time.Millisecond
 
 // Stamp is the state of a file or a directory, which need not exist.
 type Stamp struct {
@@ -67,7 +67,7 @@ func (s status) isRecent() bool { return time.Since(time.Unix(s.changed.Unix()))
 // a file system with coarse times, or with a clock of its own.
 func ChangedSince(path string, since time.Time) bool {
 	s := statusOf(path)
-	return time.Unix(s.changed.Unix()).After(since.Add(-maxLag))
+	return time.Unix(s.changed.Unix()).After(since.Add(-MaxLag))
 }
 
 func statusOf(path string) status {

@@ -10,7 +10,7 @@ import (
 // lags by a few milliseconds, so Now waits for that to catch up.
 func Now() time.Time {
 	now := time.Now()
-	for range maxLag / time.Millisecond {
+	for range MaxLag / time.Millisecond {
 		var coarse unix.Timespec
 		err := unix.ClockGettime(unix.CLOCK_REALTIME_COARSE, &coarse)
 		if err != nil || time.Unix(coarse.Unix()).After(now) {

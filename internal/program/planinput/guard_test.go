@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"testing"
 	"time"
+
+	"github.com/hrun-dev/hrun/internal/localos/filestamp"
 )
 
 func TestGuardTellsAnEditFromTheRunsOwnWork(t *testing.T) {
@@ -32,7 +34,7 @@ func TestGuardTellsAnEditFromTheRunsOwnWork(t *testing.T) {
 	done := g.Writing()
 	during := write("during", "built")
 	done()
-	time.Sleep(2 * tick)
+	time.Sleep(2 * filestamp.MaxLag)
 	after := write("after", "edited")
 
 	for path, want := range map[string]error{before: refused, during: nil, after: refused} {

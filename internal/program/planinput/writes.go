@@ -7,14 +7,13 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/hrun-dev/hrun/internal/localos/filestamp"
 )
 
 // A command does not say which files it writes. So a file counts as the run's own work if it has changed
 // while the run was working on the control node. That goes by the time of the inode's last change, which
 // no program can set.
-
-// tick is how far the times of files may lag behind the clock.
-const tick = 20 * time.Millisecond
 
 // writes are the periods in which a run may have written on the control node.
 type writes struct {
@@ -33,8 +32,8 @@ func (g *Guard) Writing() (done func()) {
 		return func() {}
 	}
 	w := &g.writes
-	w.first.Do(func() { time.Sleep(tick) }) // so that no period reaches back to before the run
-	p := &period{start: time.Now().Add(-tick)}
+	w.first.Do(func() { time.Sleep(filestamp.MaxLag) }) // so that no period reaches back to before the run
+	p := &period{start: time.Now().Add(-filestamp.MaxLag)}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.periods = append(w.periods, p)

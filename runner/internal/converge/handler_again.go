@@ -46,18 +46,23 @@ func (it *item) findPendingWork() (work pendingWork) {
 		return noWork
 	}
 	for _, other := range all[cause].notify {
-		_, isPending := it.host.handlers.found[other.Name]
+		if _, isPending := it.host.handlers.found[other.Name]; !isPending {
+			continue
+		}
+		runsEarlier := hasPlace(all[:own], other.Name)
 		for _, place := range all[cause:later] {
 			switch {
-			case isPending && place.runsScriptOf(other) && placeAfter(all[:own], 0, other.Name) < 0: // that place comes first
+			case place.runsScriptOf(other) && !runsEarlier:
 				return pendingScript
-			case isPending && place.isConditionOf(other):
+			case place.isConditionOf(other):
 				work = pendingTask
 			}
 		}
 	}
 	return work
 }
+
+func hasPlace(items []*item, handler string) bool { return placeAfter(items, 0, handler) >= 0 }
 
 func (it *item) isConditionOf(m program.Marker) bool { return it.silent() && it.handles(m.Name) }
 
@@ -66,14 +71,20 @@ func (it *item) cannotRunEarly() bool {
 	return it.pendingWorkAhead() == pendingScript || it.keepsMarker() && it.reboots()
 }
 
-// mustWaitForWork reports whether a place waits even if a task may need its service. One early run is enough for that.
+// mustWaitForWork reports whether a place waits even if a task may need its service.
 func (it *item) mustWaitForWork(earlier []*item) bool {
-	return it.cannotRunEarly() || it.keepsMarker() && placeAfter(earlier, 0, it.marker().Name) >= 0
+	if it.cannotRunEarly() {
+		return true
+	}
+	return it.keepsMarker() && hasPlace(earlier, it.marker().Name) // one early run brings the service back
 }
 
 // leavesPending reports whether the item does nothing about a marker whose probe has printed an output.
 func (it *item) leavesPending(output string) bool {
-	return output != program.NotPending && it.waitsForCause() || output == program.Satisfied && it.keepsMarker()
+	if output == program.NotPending {
+		return false
+	}
+	return it.waitsForCause() || output == program.Satisfied && it.keepsMarker()
 }
 
 // noteEarlyRun follows the item's change. If that has kept a marker, what is left is the work of an earlier run.

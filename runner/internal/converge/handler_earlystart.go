@@ -35,10 +35,12 @@ func (it *item) mayHaveStartedEarly() bool {
 		}
 		for _, other := range cause.notify {
 			completesChange := func(place *item) bool {
+				if place.isConditionOf(other) {
+					_, wasPending := it.host.handlers.origins[other.Name]
+					return wasPending
+				}
 				mayRunUnseen := place.marker() == nil && it.leftBehind() == nil // in YAML, and with changed_when
-				_, wasPending := it.host.handlers.origins[other.Name]
-				return place.runsScriptOf(other) && (wasInterrupted || mayRunUnseen || place.hasRunOrIsDue(other)) ||
-					place.isConditionOf(other) && wasPending
+				return place.runsScriptOf(other) && (wasInterrupted || mayRunUnseen || place.hasRunOrIsDue(other))
 			}
 			if slices.ContainsFunc(earlier, completesChange) {
 				return true

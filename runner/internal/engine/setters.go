@@ -128,16 +128,19 @@ func (c *comparison) settersAfterStage(ctx context.Context) error {
 		return nil
 	}
 	c.accept(c.last) // a task may hold a pointer to the field
-	if changedLocally && (!called || c.probeForReads() || c.mayUseFiles()) {
-		if called {
-			c.warnOfLastingValues(ctx)
-		}
+	switch {
+	case !changedLocally:
+	case !called:
+		c.acceptLocalFiles()
+	case c.probeForReads() || c.mayUseFiles(): // otherwise only a setter can have made a difference
+		c.warnOfLastingValues(ctx)
 		c.acceptLocalFiles()
 	}
 	return c.checkSetters(ctx)
 }
 
-// warnOfLastingValues is for a value that outlives its build, as in a package variable. No build tells that from a local file.
+// warnOfLastingValues warns if a step that has run is now built differently. The cause is either a local file, or
+// a value that outlives its build, as in a package variable. No comparison can tell which.
 func (c *comparison) warnOfLastingValues(ctx context.Context) {
 	other, _ := c.lastingSetterDifference(ctx, nil) // see [builder.acceptLocalFiles] for an error
 	other = other.FromLinesOf(c.valuesOf(c.last, c.at+1))

@@ -16,6 +16,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/localos/filestamp"
 	"github.com/hrun-dev/hrun/internal/localos/nearby"
 	"github.com/hrun-dev/hrun/internal/localos/openwatch"
 	"github.com/hrun-dev/hrun/internal/localos/readcount"
@@ -23,7 +24,6 @@ import (
 
 const (
 	maxTotal = 8 << 20               // bytes that a guard keeps
-	tick     = 20 * time.Millisecond // how far the times of files may lag behind the clock
 	quiet    = 50 * time.Millisecond // for which a file must stay the same before it is restored
 )
 
@@ -51,7 +51,7 @@ type build struct {
 }
 
 func (b build) mayHaveWritten(size int64, modified time.Time) bool {
-	start := b.start.Add(-tick)
+	start := b.start.Add(-filestamp.MaxLag)
 	if modified.Nanosecond() == 0 { // the file system may keep only seconds
 		start = start.Truncate(time.Second)
 	}
@@ -62,7 +62,8 @@ func (b build) mayHaveWritten(size int64, modified time.Time) bool {
 func (g *Guard) Build(run func()) {
 	g.find()
 	g.forgetChanged()
-	defer g.noteWrites(openwatch.WatchFirstUse(slices.Collect(maps.Keys(g.files)))) // a build may panic
+	watch := openwatch.WatchFirstUse(slices.Collect(maps.Keys(g.files)))
+	defer g.noteWrites(watch) // a build may panic
 	g.latest.start = time.Now()
 	g.latest.written = readcount.MostWritten(run)
 	g.latest.end = time.Now()
