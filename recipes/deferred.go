@@ -23,6 +23,9 @@ import (
 // but a queried host has planned changes, or if a queried host does not exist
 // yet (see [Stage.Creates]). A change is provisional if a queried host has planned changes.
 //
+// hrun cannot know the task for other answers, so --prune only names the leftovers of a recipe
+// that has a Make of yours.
+//
 // For a typed value from a single host, see Use in package recipes/facts.
 type Deferred struct {
 	Name   string           // unique among the tasks of the host

@@ -76,6 +76,7 @@ type Work struct {
 	placed bool // a built-in role has added it under the line of its own caller
 
 	followsResult bool // see [stepid.Step.FollowsResult]
+	wrapsUserMake bool // see [Work.hasUserMake] and [Deferred.revealed]
 
 	caller   program.Caller
 	inYAML   program.Caller // the user's call for a task in YAML or a module, whose caller is hrun
@@ -226,7 +227,9 @@ func (h *Host) append(w Work) {
 		w.caller = place
 		w.placed = true
 	}
+	h.noteFunction(w)
 	if deferred, ok := w.Task.(Deferred); ok {
+		w.wrapsUserMake = w.hasUserMake()
 		w.Task = deferred.revealed(h.play)
 	}
 	if flow, ok := w.Task.(program.Flow); ok && flow.Call != nil {

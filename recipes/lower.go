@@ -1,7 +1,6 @@
 package recipes
 
 import (
-	"cmp"
 	"errors"
 	"slices"
 	"strconv"
@@ -133,6 +132,7 @@ func (l *lowering) nextID() string {
 }
 
 func (l *lowering) step(w Work) *program.Step {
+	l.host.noteFunction(w)
 	s := &program.Step{
 		ID: l.nextID(), Title: w.Task.String(), Notify: markers(w.Notify), Final: l.stage.final,
 		Timeout: w.Limits.Timeout, Attempts: w.Limits.Tries, Delay: w.Limits.Pause, Caller: w.caller,
@@ -221,7 +221,7 @@ func (l *lowering) branch(s *program.Step, b *branch) *program.Branch {
 	}
 	return &program.Branch{
 		Of: b.of.options.name, OfTitle: b.of.title, Once: b.effects.Once, Source: source, KeepsNothing: b.keepsNothing,
-		Code: cmp.Or(fn.Digest, b.caller.Function()), MayConceal: fn.Conceals, Conditions: conditions, Expand: expand,
+		MayConceal: fn.Conceals, Conditions: conditions, Expand: expand,
 	}
 }
 

@@ -50,6 +50,8 @@ func resultOf(s Step, r program.Result) (Result, error) {
 //
 // A result belongs to one run. For work that must follow a change even after a crash, use
 // [Step.IfChanged] or a handler.
+//
+// hrun cannot know the work for other results, so --prune only names the leftovers of a recipe that calls After.
 func (h *Host) After(s Step, then func(h *Host, r Result) error) {
 	if s.host == nil {
 		s = Step{h, "a task that is left out", &options{}}

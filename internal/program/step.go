@@ -194,9 +194,6 @@ type Branch struct {
 	Once        bool        // it adds to a list or a count of the program
 	Source      AfterSource // zero if that was not found
 
-	// Code changes when the function is edited. Without its source, it is the name of the caller.
-	Code string `definition:"-" digest:"-"`
-
 	// KeepsNothing says that the function's source shows that it only adds work. Any other
 	// might keep a result that is only expected, so a host calls it only once it has reached it.
 	KeepsNothing bool

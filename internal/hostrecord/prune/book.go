@@ -272,11 +272,5 @@ func (d *Description) confirmed(c, earlier claim, u *use) claim {
 	c.changed = !isPath(c.Resource) && (earlier.changed || u.changed)
 	c.variants = withKey(earlier.variants, d.Variant)
 	c.places = withKey(earlier.places, d.placeKey())
-	c.branches = d.branches
-	if d.Incomplete { // the others may only have been left out
-		c.branches = slices.Concat(d.branches, earlier.branches)
-		slices.Sort(c.branches)
-		c.branches = slices.Compact(c.branches)
-	}
 	return c
 }

@@ -17,10 +17,10 @@ import (
 //	end
 //
 // Keys are hexadecimal, and commas join those of a list. FLAGS has "v" for [Maker.Varies], "c" for changed,
-// "r" if WITHIN ends with [Maker.Role], one "b" for each branch at the end of LIKE, and one "p" for each place
-// at the end of VARIANTS. "-" stands for nothing. The name is quoted as in Go.
+// "r" if WITHIN ends with [Maker.Role], and one "p" for each place at the end of VARIANTS. "-" stands for nothing.
+// The name is quoted as in Go. Earlier releases have added one "b" for each key at the end of LIKE that is now ignored.
 //
-// Branches and places have no fields of their own, since earlier releases would then stop storing claims, without a warning.
+// Places have no field of their own, since earlier releases would then stop storing claims, without a warning.
 const (
 	header  = "claims 1\n"
 	trailer = "end\n"
@@ -44,7 +44,6 @@ type claim struct {
 	Maker
 	variants []Key // of the runs that have, the latest last
 	places   []Key // from which they have; empty if an earlier release has written the claim
-	branches []Key // that the latest has had; see [Description.AddBranch]
 	changed  bool  // one of them has changed it; not set for a path, since the record knows better
 }
 
@@ -61,10 +60,9 @@ func (c claim) line() string {
 		flags += "r"
 		within = append(slices.Clip(within), c.Role)
 	}
-	flags += strings.Repeat("b", len(c.branches)) + strings.Repeat("p", len(c.places))
-	like := slices.Concat(c.Like, c.branches)
+	flags += strings.Repeat("p", len(c.places))
 	variants := slices.Concat(c.variants, c.places)
-	return fmt.Sprintf("%s %s %s %s %s %s %+q\n", c.Kind, flags, c.Task, joinKeys(within), joinKeys(like), joinKeys(variants), c.Name)
+	return fmt.Sprintf("%s %s %s %s %s %s %+q\n", c.Kind, flags, c.Task, joinKeys(within), joinKeys(c.Like), joinKeys(variants), c.Name)
 }
 
 func joinKeys(keys []Key) string {
@@ -151,7 +149,6 @@ func parseClaim(line string) (c claim, ok bool) {
 		return claim{}, false
 	}
 	c.Like = lists[2][:like]
-	c.branches = lists[2][like:]
 	c.variants = lists[3][:variants]
 	c.places = lists[3][variants:]
 	c.changed = strings.Contains(fields[1], "c")

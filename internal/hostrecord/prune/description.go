@@ -33,8 +33,7 @@ type Maker struct {
 	Task Key // as it is written
 
 	// Within has, for a task of a playbook, [Interpreted], the key of its play, that of the one call, and
-	// perhaps [Included]. For a task in Go with Varies, it has the key of its function of After, or 0; see
-	// [Description.AddBranch].
+	// perhaps [Included].
 	Within []Key
 
 	Role Key // see [RoleKey]; 0 outside roles
@@ -89,6 +88,10 @@ type Description struct {
 	// loop may then be too short, so a task that has run keeps all that it has ever made.
 	LacksVariables bool
 
+	// Function names one that chooses tasks during the run, on any host; it may be empty. For another result, it
+	// may manage any path.
+	Function string
+
 	// Variant stands for the inputs that differ between runs of the same code, such as extra variables. A
 	// claim is only released by a variant that has once described it.
 	Variant Key
@@ -105,8 +108,6 @@ type Description struct {
 
 	managed map[string]map[effect.Resource]*use // by the inventory name of the machine
 	needed  map[effect.Resource]bool            // on any of those machines
-
-	branches []Key // sorted; see [Description.AddBranch]
 
 	undeclared string // the name of a task that may manage any path; may be empty
 
@@ -311,15 +312,6 @@ func (d *Description) Named(task Key, known bool) {
 func (d *Description) Doubt(keys ...Key) {
 	for _, k := range keys {
 		d.doubts[k] = true
-	}
-}
-
-// AddBranch notes the code of a function of After. Its work depends on a result, so it may have any task that was
-// last seen before that code.
-func (d *Description) AddBranch(code Key) {
-	i, found := slices.BinarySearch(d.branches, code)
-	if !found {
-		d.branches = slices.Insert(d.branches, i, code)
 	}
 }
 

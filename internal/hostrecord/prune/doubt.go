@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/text/printable"
 )
 
 // doubt says why a claim may still hold, although the run does not describe its resource. The zero value is none.
@@ -57,35 +58,19 @@ func (d *Description) doubtOfTask(c claim) doubt {
 	case d.LacksStages || mayBeLeftOut && !d.named[c.Task]:
 		return doubt{reason: "its task may only have been left out", routine: true}
 	case c.Varies:
-		return doubt{reason: "its task may name other things in each run", routine: d.hasFunctionOf(c)}
+		return doubt{reason: "its task may name other things in each run"}
 	case d.LacksVariables && d.ran[c.Task]:
 		return doubt{reason: "the variables of its task may not have been loaded"}
 	case d.inDoubt(c):
 		return doubt{reason: "its task may only have been left out"}
-	case d.hasNewBranch(c):
-		return doubt{reason: "its task may have moved into a function of After that is new or was edited"}
 	case !slices.Contains(c.variants, d.Variant):
 		return doubt{reason: "it is from a run with other extra variables or facts"}
 	case d.undeclared != "" && isPath(c.Resource):
 		return doubt{reason: d.undeclared + " does not declare its Effects, and so may manage it"}
+	case d.Function != "" && isPath(c.Resource):
+		return doubt{reason: printable.Text(d.Function) + " may manage it for another result"}
 	}
 	return doubt{}
-}
-
-// hasFunctionOf reports whether a claim may be from a function of After that has not been edited since, and that
-// has only got another result. If the claim does not say which function that is, none may have been edited.
-func (d *Description) hasFunctionOf(c claim) bool {
-	functions := c.branches
-	if len(c.Within) > 0 && !c.isInterpreted() {
-		functions = c.Within
-	}
-	isGone := func(k Key) bool { return !slices.Contains(d.branches, k) }
-	return !d.ran[c.Task] && len(d.branches) > 0 && !slices.ContainsFunc(functions, isGone)
-}
-
-// hasNewBranch reports whether the run has a function of After that was not there when a claim was last confirmed.
-func (d *Description) hasNewBranch(c claim) bool {
-	return !d.ran[c.Task] && slices.ContainsFunc(d.branches, func(k Key) bool { return !slices.Contains(c.branches, k) })
 }
 
 // releases reports whether a claim has lapsed, provided that nothing describes its resource.

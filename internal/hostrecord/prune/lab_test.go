@@ -31,6 +31,8 @@ type lab struct {
 	extra    []string
 	options  runner.Options
 	recipe   recipes.Recipe // replaces the playbook; may be nil
+
+	compiled []program.CompiledRole // see [lab.withoutSource]
 }
 
 func newLab(t *testing.T) *lab {
@@ -98,7 +100,10 @@ func (l *lab) job(change ...func(*settings)) (context.Context, *runner.Job) {
 	for _, f := range change {
 		f(&options)
 	}
-	ctx := program.WithBuild(l.Context(), func(b *program.Build) { b.HostRecord = &options.record })
+	ctx := program.WithBuild(l.Context(), func(b *program.Build) {
+		b.HostRecord = &options.record
+		b.Roles = l.compiled
+	})
 	recipe := l.recipe
 	if recipe == nil {
 		recipe = playbook.Playbook{Files: []string{book}}

@@ -115,7 +115,7 @@ func TestWorkThatIsTaggedNeverKeepsItsFiles(t *testing.T) {
 	run("a tag in YAML", seeder{add: func(l *lab, h *recipes.Host) {
 		playbook.Task(h, fmt.Sprintf("{copy: %s, tags: [never, init]}", l.copying("seed")))
 	}}, plain)
-	run("a function of After", seeder{add: func(l *lab, h *recipes.Host) {
+	run("a function of After", seeder{hidesPath: true, add: func(l *lab, h *recipes.Host) {
 		after(h, read(h), func(h *recipes.Host) { h.Do(l.content("seed")) })
 	}}, neverPlaces["a stage"])
 	run("a step before a rolling handler", seeder{add: func(l *lab, h *recipes.Host) {

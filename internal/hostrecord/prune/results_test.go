@@ -5,6 +5,7 @@ import (
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 func (l *lab) onChange(h *recipes.Host, add func(*recipes.Host)) {
@@ -35,15 +36,15 @@ func TestFileOfAnotherResultIsOnlyNamedByAPrune(t *testing.T) {
 	}
 }
 
-func TestOnlyItsOwnFunctionKeepsACheckFromNamingAFile(t *testing.T) {
+func TestFileThatLeavesAFunctionIsOnlyNamedByAPrune(t *testing.T) {
 	l := newLab(t)
-	stays := func(h *recipes.Host) { l.onChange(h, func(h *recipes.Host) { h.Do(l.content("late")) }) }
-	l.recipe = recipe(func(h *recipes.Host) {
-		stays(h)
-		h.Do(l.deferred(h, "deferred", "."))
-		after(h, read(h), func(h *recipes.Host) { h.Do(l.content("dropped")) })
-	})
+	site := func(files ...tasks.Task) recipes.Recipe {
+		return recipe(func(h *recipes.Host) { after(h, read(h), func(h *recipes.Host) { h.Do(files...) }) })
+	}
+	l.recipe = site(l.content("kept"), l.content("dropped"))
 	l.apply()
-	l.recipe = recipe(stays)
-	l.expect("listed", l.listed(), "deferred"+varies+", dropped"+varies)
+	l.recipe = site(l.content("kept"))
+	l.expect("listed", l.listed(), "")
+	l.expect("listed by a prune", l.listed(prunes), "dropped (its task may only have been left out)")
+	l.expect("pruned", l.pruned(), "")
 }

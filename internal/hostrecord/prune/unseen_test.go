@@ -167,7 +167,7 @@ func (l *lab) afterResult(add func(*recipes.Host)) recipes.Recipe {
 	})
 }
 
-func TestTaskThatMovesIntoAListOfAFunctionKeepsItsFile(t *testing.T) {
+func TestPickSparesTheFileOfAUsualResult(t *testing.T) {
 	for name, source := range map[string]func(*recipes.Host) recipes.Step{
 		"that waits": unknown,
 		"that runs":  read,
@@ -189,55 +189,12 @@ func TestTaskThatMovesIntoAListOfAFunctionKeepsItsFile(t *testing.T) {
 			l.apply()
 			l.recipe = site(nil, []tasks.Task{l.content("moved")})
 			l.apply()
-			l.expect("pruned", l.pruned(), "dropped")
+			l.expectOnlyNamed("dropped", anAfter, prunes)
 		})
 	}
 }
 
 func read(h *recipes.Host) recipes.Step { return h.Task(command.Read{Name: "read", Script: "true"}) }
-
-func TestTaskThatMovesIntoTheCodeOfAFunctionKeepsItsFile(t *testing.T) {
-	l := newLab(t)
-	l.recipe = recipe(func(h *recipes.Host) {
-		h.Do(l.content("moved"))
-		h.After(read(h), func(h *recipes.Host, r recipes.Result) error {
-			if r.Stdout == "primary" {
-				h.Do(l.content("other"))
-			}
-			return nil
-		})
-	})
-	l.apply()
-	l.recipe = recipe(func(h *recipes.Host) {
-		h.After(read(h), func(h *recipes.Host, r recipes.Result) error {
-			if r.Stdout == "primary" {
-				h.Do(l.content("other"), l.content("moved"))
-			}
-			return nil
-		})
-	})
-	l.apply()
-	l.expect("listed", l.listed(), "moved (its task may have moved into a function of After that is new or was edited)")
-	l.expect("pruned", l.pruned(), "")
-	before := l.tree()
-	l.apply(consents, func(s *settings) { s.record.PrunePaths = []string{l.root} })
-	l.expect("picked", missing(before, l.tree()), "moved")
-}
-
-func TestRoleThatLeavesWithItsFunctionIsPruned(t *testing.T) {
-	l := newLab(t)
-	stays := func(h *recipes.Host) { after(h, read(h), func(h *recipes.Host) { h.Do(l.content("kept")) }) }
-	l.recipe = recipe(func(h *recipes.Host) {
-		stays(h)
-		h.After(h.Task(l.content("dropped")), func(h *recipes.Host, _ recipes.Result) error {
-			h.Do(command.Run{Name: "run", Script: "true"})
-			return nil
-		})
-	})
-	l.apply()
-	l.recipe = recipe(stays)
-	l.expect("pruned", l.pruned(), "dropped")
-}
 
 func TestLeftoverBesideUnseenWorkCanBePicked(t *testing.T) {
 	for name, around := range map[string]func(*lab, func(*recipes.Host)) recipes.Recipe{
@@ -259,22 +216,4 @@ func TestLeftoverBesideUnseenWorkCanBePicked(t *testing.T) {
 			l.expect("picked", missing(before, l.tree()), "dropped")
 		})
 	}
-}
-
-func TestPartialRunRemembersTheFunctionsThatItLeavesOut(t *testing.T) {
-	l := newLab(t)
-	site := func(files ...tasks.Task) recipes.Recipe {
-		return building(func(p *recipes.Play) error {
-			p.Stage("one", p.Inventory.Hosts(), roleOf(func(h *recipes.Host) { h.Do(files...) }))
-			p.Stage("two", p.Inventory.Hosts(), roleOf(func(h *recipes.Host) {
-				after(h, read(h), func(h *recipes.Host) { h.Do(l.content("late")) })
-			}))
-			return nil
-		})
-	}
-	l.recipe = site(l.content("kept"), l.content("dropped"))
-	l.apply()
-	l.apply(func(s *settings) { s.Filter.Stages = []string{"one"} })
-	l.recipe = site(l.content("kept"))
-	l.expect("pruned", l.pruned(), "dropped")
 }

@@ -37,8 +37,6 @@ type Function struct {
 	// may be empty. Unlike a local variable, a field may have its value in a later build.
 	Late, LateField string
 
-	Digest string // of its code; see digest.go
-
 	Idle        bool // it adds no work through its own host
 	MayKeepHost bool // it is idle, but seems to have a host from elsewhere; see holders.go
 
@@ -94,7 +92,6 @@ func (f *File) Functions() map[int]Function {
 		fn.Plain = f.isPlain(given, b.declaration, map[*ast.BlockStmt]bool{})
 		fn.KeepsRandom = fn.Collects && b.keepsDrawnValue(f.functionOf(given, b.declaration))
 		fn.Conceals = concealsOutput(f.functionOf(given, b.declaration))
-		fn.Digest = f.digestOf(given, b.declaration)
 		found[line] = fn
 	}
 	return found

@@ -19,8 +19,6 @@ type File struct {
 	hostFields func() map[string]bool // the names of the package's fields that point to a host
 	links      func() links
 	generics   func() map[generic]bool // of the package
-
-	typeArguments sync.Map // a []ast.Expr for each function that has lost them; see [File.dropTypeArguments]
 }
 
 // sibling is another file of the package.

@@ -51,17 +51,15 @@ func (f *File) dropTypeArguments(file *ast.File) {
 
 func (f *File) withoutTypeArguments(e ast.Expr) ast.Expr {
 	var function ast.Expr
-	var arguments []ast.Expr
 	switch e := e.(type) {
 	case *ast.IndexExpr:
-		function, arguments = e.X, []ast.Expr{e.Index}
+		function = e.X
 	case *ast.IndexListExpr:
-		function, arguments = e.X, e.Indices
+		function = e.X
 	}
 	_, isMethod := function.(*ast.SelectorExpr)
 	if function == nil || !f.generics()[generic{nameOf(function), isMethod}] {
 		return e
 	}
-	f.typeArguments.Store(function, arguments)
 	return function
 }

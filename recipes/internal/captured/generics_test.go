@@ -24,13 +24,3 @@ func TestGenericFunctionsAreFollowed(t *testing.T) {
 		}
 	}
 }
-
-func TestTypeArgumentsCountForTheDigest(t *testing.T) {
-	digest := func(argument string) string {
-		source := "package p\nfunc On(h *Host) { h.After(s, add[" + argument + "]) }\nfunc add[T Task](h *Host, x Result) error { return nil }\n"
-		return Parse([]byte(source), nil).Functions()[2].Digest
-	}
-	if digest("Start") == digest("Stop") {
-		t.Error("the digests are equal")
-	}
-}

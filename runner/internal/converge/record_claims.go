@@ -231,14 +231,10 @@ func (d *description) finish(h *Host, prunes bool) *prune.Description {
 	if h.Failed() || h.Outcome.Absent() || h.recovered() || h.fleet.Halted() {
 		d.of.Incomplete = true
 	}
-	var function prune.Key // of the outermost After around the item
 	for _, it := range descendants(d.work) {
-		if !it.dynamic {
-			function = functionOf(it.step)
-		}
 		isSkipped := !it.reported || it.result.Skipped || it.result.Err != nil
-		if it.step.Kind == program.After {
-			d.addBranch(it, prunes)
+		if it.step.Kind == program.After && prunes {
+			d.keepLikelyWork(it)
 		}
 		if it.step.Kind == program.Stream && (!d.started[it] || it.frames()) {
 			d.leaveOutFlow(h, it.step)
@@ -254,7 +250,7 @@ func (d *description) finish(h *Host, prunes bool) *prune.Description {
 				d.leaveOutDeferred(it.step)
 			}
 		case it.step.Kind == program.Task && it.task != nil:
-			d.addTask(it, function)
+			d.addTask(it)
 		}
 	}
 	for s := range program.Walk(d.omitted...) {
@@ -270,7 +266,6 @@ func (d *description) leaveOut(h *Host, s *program.Step) {
 		d.leaveOutFlow(h, s)
 	case s.Kind == program.After && !s.Branch.Source.Idle:
 		d.of.LacksConditionalWork = true
-		d.of.AddBranch(functionOf(s))
 	case s.Query != nil:
 		d.of.Doubt(keyOf(s))
 		d.leaveOutDeferred(s)
@@ -318,38 +313,26 @@ func (d *description) leaveOutFlow(h *Host, s *program.Step) {
 	}
 }
 
-// hidesWork reports whether the item is a branch that the run has not entered, or the flow of a rescue that waits.
+// hidesWork reports whether the item is a branch, whose work for other results is not seen, or the flow of a rescue
+// that waits.
 func (it *item) hidesWork() bool {
 	if it.step.Kind == program.After {
-		return !it.step.Branch.Source.Idle && (it.expansion == nil || !it.expansion.taken)
+		return !it.step.Branch.Source.Idle
 	}
 	return it.step.Kind == program.Stream && it.lazy && it.unknown
 }
 
-// addBranch keeps the files of the tasks that may have moved into a branch since their claims were made.
-func (d *description) addBranch(it *item, prunes bool) {
-	b := it.step.Branch
-	if !b.Source.Idle && !it.dynamic { // the code of a nested one is part of the outer one
-		d.of.AddBranch(functionOf(it.step))
+// keepLikelyWork counts the tasks of a branch for the usual results as still there, so that not even a pick
+// removes their files.
+func (d *description) keepLikelyWork(it *item) {
+	for _, s := range it.host.likelySteps(it.step.Branch) {
+		d.of.Doubt(keyOf(s))
 	}
-	if prunes { // a task may also move through a list that the function uses
-		for _, s := range it.host.likelySteps(b) {
-			d.of.Doubt(keyOf(s))
-		}
-	}
-}
-
-// functionOf returns the key of the code of an After, and 0 for other steps.
-func functionOf(s *program.Step) prune.Key {
-	if s.Kind != program.After {
-		return 0
-	}
-	return prune.KeyOf(s.Branch.Code)
 }
 
 func keyOf(s *program.Step) prune.Key { return prune.KeyOf("recipe", s.Title) }
 
-func (d *description) addTask(it *item, function prune.Key) {
+func (d *description) addTask(it *item) {
 	work := prune.Work{Task: it.task, Machine: it.host.Name, Changed: it.result.Changed && !it.differs}
 	work.Differs = it.differs || it.result.Err != nil
 	work.Skipped = !it.reported || it.result.Skipped
@@ -364,11 +347,7 @@ func (d *description) addTask(it *item, function prune.Key) {
 	// As long as the task is there, it keeps what it has made: it may declare less once it is in sync.
 	key := keyOf(it.step)
 	d.of.Doubt(key)
-	by := prune.Maker{Task: key, Varies: it.isConditional()}
-	if by.Varies {
-		by.Within = []prune.Key{function}
-	}
-	d.of.Add(work, by)
+	d.of.Add(work, prune.Maker{Task: key, Varies: it.isConditional()})
 }
 
 // NoteOmitted takes [program.Outline.Omitted]. Call it before [Fleet.CloseBook].

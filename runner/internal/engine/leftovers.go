@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/hostrecord/prune"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/latework"
 	"github.com/hrun-dev/hrun/internal/program/shipfact"
 	"github.com/hrun-dev/hrun/internal/text/printable"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -106,6 +107,7 @@ func (r *run) settleLeftovers(ctx context.Context, done []*recipes.Stage, facts 
 	r.fleet.CloseBook(l.Review != nil, func(host string, d *prune.Description) {
 		d.Incomplete = d.Incomplete || isPartial
 		d.LacksStages = slices.ContainsFunc(last.Needs(), func(n recipes.Need) bool { return n.All })
+		d.Function = latework.Function(last.Context())
 		d.Variant = variant(hosts, host, factsKey)
 		d.Place = r.engine.HostRecord.Place
 		d.Sources = r.engine.HostRecord.Run.Sources
