@@ -411,6 +411,17 @@ func TestPendingHandlerWaitsForAStageOfTheSameName(t *testing.T) {
 	l.expectLog("drain\nrestart\nundrain\n", err)
 }
 
+// timedRestart is no longer needed if it has run since the change, as with systemd.
+type timedRestart struct{ Log, Started string }
+
+func (r timedRestart) Do() sh.Script {
+	return "echo restart >>" + sh.Word(r.Log) + ` && sleep 0.02 && cut -d ' ' -f 22 /proc/self/stat >` + sh.Word(r.Started)
+}
+
+func (r timedRestart) Paid() sh.Script {
+	return `[ "$owed_at" != - ] && [ -e ` + sh.Word(r.Started) + ` ] && [ "$(cat ` + sh.Word(r.Started) + `)" -gt "$owed_at" ]`
+}
+
 // The service is down, and a task needs it before the pending work. The run that does both may stop before the last restart.
 func TestHandlerThatRunsEarlyRunsAgainAfterPendingWork(t *testing.T) {
 	t.Parallel()
@@ -423,8 +434,7 @@ func TestHandlerThatRunsEarlyRunsAgainAfterPendingWork(t *testing.T) {
 				s := service{l, "1", "good", shape}
 				site := recipe(func(p *recipes.Play) error {
 					restart := func(h *recipes.Host) *recipes.Handler {
-						log := l.path("a", "log")
-						return h.Handler("restart", action{Name: "restart", Log: log, Since: `[ "$owed_at" != - ] && ` + sh.Cmd("grep", "-qs", "restart", log)})
+						return h.Handler("restart", timedRestart{l.path("a", "log"), l.path("a", "started")})
 					}
 					p.Stage("install", p.Inventory.Hosts(), asRole(func(h *recipes.Host) {
 						if shape == "beside YAML" {
@@ -565,4 +575,72 @@ func TestHostIsNotUndrainedBeforeAPendingScript(t *testing.T) {
 	}
 	_, err = l.apply(t.Context(), runner.Options{Filter: recipes.Filter{Stages: []string{"configure"}}}, site)
 	l.expectLog("drain\nmigrate\nrestart\nundrain\n", err)
+}
+
+// The script has a place before the restart's first one, so the restart need not wait for the later stage.
+func TestPendingHandlerDoesNotWaitForAScriptThatHasRun(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a")
+	l.write("a", "unit", "1\n")
+	s := service{l: l}
+	change := func(h *recipes.Host, file, word string) {
+		h.DoThen(l.word("a", file, word), h.Handler("validate", command.Action{Script: s.step("validate", "true")}), s.restart(h))
+	}
+	site := recipe(func(p *recipes.Play) error {
+		p.Stage("install", p.Inventory.Hosts(), asRole(func(h *recipes.Host) { change(h, "unit", "1") }))
+		p.Stage("configure", p.Inventory.Hosts(), asRole(func(h *recipes.Host) {
+			h.Do(command.Run{Name: "use", Script: s.step("use", "true")})
+			change(h, "conf", "good")
+		}))
+		return nil
+	})
+	l.write("a", "broken", "validate\n")
+	_, err := l.apply(t.Context(), runner.Options{}, site)
+	if err == nil {
+		t.Fatal("the first run has succeeded")
+	}
+	l.write("a", "broken", "")
+	l.write("a", "log", "")
+	_, err = l.apply(t.Context(), runner.Options{}, site)
+	l.expectLog("validate\nrestart\nuse\n", err)
+}
+
+// The second stage has left a drained, with a pending migration and reboot. The first stage then has work for b.
+func TestRebootWaitsForPendingWorkInASharedUpdate(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a", "b")
+	l.write("a", "unit", "1\n")
+	l.write("b", "unit", "1\n")
+	units := map[string]string{"a": "1", "b": "1"}
+	step := func(h *recipes.Host, name string) action {
+		return action{Name: name, Log: l.path(h.Name, "log"), Unless: l.path(h.Name, "no "+name)}
+	}
+	change := func(h *recipes.Host, work tasks.Task) recipes.Step {
+		logs := func(word string) []tasks.Task {
+			return []tasks.Task{command.Run{Name: word, Script: step(h, word).Do()}}
+		}
+		h.RollingUpdate(&recipes.Rolling{Name: "web", Before: logs("drain"), After: logs("undrain")})
+		if h.Name == "b" {
+			return h.Task(work)
+		}
+		return h.Task(work).Notify(h.Handler("reboot", rebooting{step(h, "reboot")}))
+	}
+	site := recipe(func(p *recipes.Play) error {
+		p.Stage("install", p.Inventory.Hosts(), asRole(func(h *recipes.Host) { change(h, l.word(h.Name, "unit", units[h.Name])) }))
+		p.Stage("configure", p.Inventory.Hosts(), asRole(func(h *recipes.Host) {
+			conf := change(h, l.word(h.Name, "conf", "good"))
+			h.Task(command.Run{Name: "migrate", Script: step(h, "migrate").Do()}).IfChanged(conf)
+		}))
+		return nil
+	})
+	l.write("a", "no migrate", "")
+	_, err := l.apply(t.Context(), runner.Options{}, site)
+	if err == nil {
+		t.Fatal("the first run has succeeded")
+	}
+	l.remove("a", "no migrate")
+	l.write("a", "log", "")
+	units["b"] = "2"
+	_, err = l.apply(t.Context(), runner.Options{}, site)
+	l.expectLog("undrain\ndrain\nmigrate\nreboot\nundrain\n", err)
 }

@@ -190,6 +190,7 @@ func (it *item) delegate(ctx context.Context) error {
 	if err := h.fleet.Host(*it.step.On).outOfReach(); err != nil {
 		return it.fail(err)
 	}
+	it.renewHandlers()
 	return it.onDelegate(ctx, func(remote *item) error {
 		d := remote.host
 		defer func() {
@@ -223,14 +224,19 @@ func (it *item) delegate(ctx context.Context) error {
 		if err := remote.serve(ctx, converge); err != nil {
 			if differs && it.contained() { // the host goes on, and its markers have changed
 				h.seen.touch()
+				it.trackNotified(report.Failed)
 			}
 			return it.delegation.fail(ctx, err)
 		}
 		if fresh != nil && !remote.result.Changed {
 			return it.delegation.retract(ctx, fresh)
 		}
+		it.verdict = remote.verdict
+		if it.result.Changed && it.held == nil { // the remote item notifies nothing
+			it.noteNotified()
+			it.trackNotified(report.Changed)
+		}
 		if differs && h.fleet.cfg.Check {
-			it.verdict = remote.verdict
 			if p.counts() {
 				h.markers.add(it)
 			}

@@ -76,6 +76,7 @@ func (h *Host) runFlow(ctx context.Context, it *item, work []*item) {
 	if it.step.Flow.Roster == nil && h.recipeAccount == nil { // other work follows
 		h.recipeAccount = new(h.inventory)
 	}
+	it.renewHandlers()
 	d := &driver{
 		ctx: ctx, host: h, flow: it, work: work,
 		store: markerStore{ctx: ctx, host: h, startAccount: *cmp.Or(h.recipeAccount, &h.inventory)},

@@ -84,21 +84,32 @@ func (h *Host) matchAllMarkers() (changed bool) {
 // markersToWrite returns the markers that the item's change writes.
 func (it *item) markersToWrite() []program.Marker {
 	markers := slices.Clone(it.notify)
-	for i := range markers {
-		if o := &markers[i].Origin; o.Task == "" {
-			o.Task = it.originTitle()
-			o.Source = it.step.Caller.String()
-			o.Stage = it.host.handlers.hide(it.stage)
-			o.Rolling = it.owner.rollsHandler(it.stage, markers[i].Name)
+	for i, m := range markers {
+		if m.Origin.Task == "" {
+			markers[i].Origin = it.originOf(m)
 		}
 	}
 	return it.host.handlers.toWrite(markers)
 }
 
-// noteNotified accounts for the item's change: its handlers now run for this run's sake.
+// originOf returns the origin of a marker that the item's change writes.
+func (it *item) originOf(m program.Marker) program.Origin {
+	return program.Origin{
+		Task:    it.originTitle(),
+		Source:  it.step.Caller.String(),
+		Stage:   it.host.handlers.hide(it.stage),
+		Rolling: it.owner.rollsHandler(it.stage, m.Name),
+	}
+}
+
+// noteNotified accounts for the item's change: its handlers now run for this run's sake, unless it only renews them.
 func (it *item) noteNotified() {
 	for _, m := range it.notify {
-		it.owner.handlers.setNotified(m, true)
+		if slices.Contains(it.renews, m.Name) {
+			it.owner.handlers.noteRenewed(m)
+		} else {
+			it.owner.handlers.setNotified(m, true)
+		}
 	}
 }
 
@@ -129,14 +140,14 @@ func (p plan) trackFailedNotifier(r report.Result) {
 }
 
 // leftBehind returns the record that makes a handler or a conditional task of a recipe due, unless
-// this run has notified it too. After a takeover, it may also be one that the lost worker has written.
+// a change of this run has notified it too. After a takeover, it may also be one that the lost worker has written.
 func (it *item) leftBehind() *program.Record {
 	m := it.marker()
 	h := it.owner
 	if it.when != nil {
 		m = it.when.marker()
 	}
-	if m == nil || m.IsUpdate() || h.handlers.notified[m.File()] {
+	if m == nil || m.IsUpdate() || h.handlers.notified[m.File()] && !h.handlers.renewed[m.File()] {
 		return nil
 	}
 	for _, file := range append(program.Inherited(*m), m.File()) {

@@ -30,18 +30,23 @@ func (it *item) pendingWorkAhead() pendingWork {
 
 func (it *item) keepsMarker() bool { return it.pendingWorkAhead() != noWork }
 
-func (it *item) findPendingWork() (work pendingWork) {
+func (it *item) findPendingWork() pendingWork {
 	m := it.marker()
 	if m == nil || m.IsUpdate() || it.silent() || it.dynamic || it.independent || it.step.Caller.InHrun() {
 		return noWork
 	}
-	origin, wasPending := it.host.handlers.origins[m.Name]
+	return it.workBefore(m.Name)
+}
+
+// workBefore returns the pending work between the item and the place of a handler that follows its cause.
+func (it *item) workBefore(handler string) (work pendingWork) {
+	origin, wasPending := it.host.handlers.origins[handler]
 	if !wasPending {
 		return noWork
 	}
 	all := it.host.workInOrder()
-	own, cause := slices.Index(all, it), causeAmong(all, m.Name, origin)
-	later := placeAfter(all, cause, m.Name)
+	own, cause := slices.Index(all, it), causeAmong(all, handler, origin)
+	later := placeAfter(all, cause, handler)
 	if own < 0 || cause <= own || later < 0 {
 		return noWork
 	}
@@ -62,13 +67,23 @@ func (it *item) findPendingWork() (work pendingWork) {
 	return work
 }
 
-func hasPlace(items []*item, handler string) bool { return placeAfter(items, 0, handler) >= 0 }
+// hasPlace leaves out a handler in YAML, since only the end of a stage completes that for an earlier run.
+func hasPlace(items []*item, handler string) bool {
+	return slices.ContainsFunc(items, func(it *item) bool { return it.handles(handler) && !it.lazy && !it.dynamic })
+}
 
 func (it *item) isConditionOf(m program.Marker) bool { return it.silent() && it.handles(m.Name) }
 
 // cannotRunEarly reports whether the handler has to follow the pending work, unless this run notifies it.
-func (it *item) cannotRunEarly() bool {
-	return it.pendingWorkAhead() == pendingScript || it.keepsMarker() && it.reboots()
+func (it *item) cannotRunEarly() bool { return it.pendingWorkAhead().mustPrecede(*it.marker()) }
+
+func (w pendingWork) mustPrecede(handler program.Marker) bool {
+	return w == pendingScript || w == pendingTask && reboots(handler)
+}
+
+// cannotRunEarly is like [item.cannotRunEarly], for a handler that the flow may flush.
+func (d *driver) cannotRunEarly(handler program.Marker) bool {
+	return d.flow.call() != nil && d.flow.workBefore(handler.Name).mustPrecede(handler)
 }
 
 // mustWaitForWork reports whether a place waits even if a task may need its service.

@@ -24,13 +24,12 @@ func (it *item) mayHaveStartedEarly() bool {
 	}
 	all := it.host.workInOrder()
 	earlier := slices.DeleteFunc(all[:max(0, slices.Index(all, it))], func(other *item) bool { return other.stage != it.stage })
-	reboots := it.reboots()
-	wasInterrupted := it.leftBehind() != nil && !reboots // an interrupted reboot must not be repeated
+	wasInterrupted := it.leftBehind() != nil && !reboots(*m) // an interrupted reboot must not be repeated
 	for _, cause := range earlier {
 		if !cause.notifies(m.Name) {
 			continue
 		}
-		if !reboots && cause.leavesUnitsUnread(wasInterrupted) {
+		if !reboots(*m) && cause.leavesUnitsUnread(wasInterrupted) {
 			return true
 		}
 		for _, other := range cause.notify {
@@ -59,8 +58,7 @@ func goesByTime(a tasks.Action) bool {
 // runsScriptOf reports whether the item is a place of a handler that may do anything. A daemon-reload is left out,
 // since the tasks that start a unit do that first.
 func (it *item) runsScriptOf(m program.Marker) bool {
-	_, reboots := m.Action.(tasks.Rebooter)
-	if m.IsUpdate() || m.IsCondition() || reboots || isDaemonReload(m) || m.Action.Paid() != "" {
+	if m.IsUpdate() || m.IsCondition() || reboots(m) || isDaemonReload(m) || m.Action.Paid() != "" {
 		return false
 	}
 	inYAML := it.step.Flow != nil && it.step.Title == m.String()

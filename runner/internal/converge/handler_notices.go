@@ -19,6 +19,11 @@ import (
 
 // trackMarkers accounts for what a result means for the markers on the host.
 func (it *item) trackMarkers(r report.Result) {
+	it.trackOwnMarker(r)
+	it.trackNotified(r)
+}
+
+func (it *item) trackOwnMarker(r report.Result) {
 	h := it.owner
 	switch m := it.marker(); {
 	case it.workAhead != noWork && (r == report.Changed || r == report.Planned):
@@ -32,6 +37,13 @@ func (it *item) trackMarkers(r report.Result) {
 		if r == report.Changed {
 			set(&h.handlers.cleared, m.File(), true)
 		}
+	}
+}
+
+func (it *item) trackNotified(r report.Result) {
+	h := it.owner
+	switch {
+	case !h.hasFlow() || h.fleet.cfg.Check:
 	case it.held != nil: // the flow keeps track of its own
 	case r == report.Failed || r == report.Rescued:
 		h.handlers.noteUncertain(it.notify)
@@ -76,7 +88,7 @@ func (d *driver) notice(m program.Marker) (n program.Notice) {
 	pending, foreseen := h.markers.pending[m.Name]
 	if !foreseen && d.store.pendingInStartAccount(m) {
 		pending = h.handlers.notified[m.File()]
-		n.Earlier = !h.handlers.notified[m.File()] && !h.hasPostponed(m.Name)
+		n.Earlier = !h.handlers.notified[m.File()] && !h.hasPostponed(m.Name) && !d.cannotRunEarly(m)
 	}
 	// A lost worker may have removed the record before the journal had the handler's result.
 	if _, inYAML := m.Action.(program.Interpreted); inYAML && !foreseen && h.recovered() && h.handlers.notified[m.File()] {

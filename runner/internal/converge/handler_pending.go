@@ -34,12 +34,14 @@ type pendingHandlers struct {
 	accounts  map[string][]inventory.Host // the accounts that have each marker
 	unclaimed map[string]program.Record   // markers of earlier runs that no handler has claimed yet
 	notified  map[string]bool             // markers that a recipe has notified in this run
+	renewed   map[string]bool             // those of them that only [item.renewHandlers] has added
 	uncertain map[string]bool             // markers that a failed change may or may not have left
 	failedBy  map[string]string           // markers that a failed script has left, with its title
 	cleared   map[string]bool             // markers whose handler a recipe has run
 	removed   map[string]bool             // markers that [pendingHandlers.removalAfter] has removed
 
-	origins map[string]program.Origin // of the markers of earlier runs, by name, even once they are rewritten or removed
+	origins   map[string]program.Origin // of the markers of earlier runs, by name, even once they are rewritten or removed
+	firstBoot string                    // the boot ID at the first listing
 
 	repeated []hostrecord.Repeat // see [plan.trackRepeats]
 
@@ -106,6 +108,15 @@ func (p *pendingHandlers) removeEverywhere(m program.Marker) { delete(p.accounts
 // setNotified says whether a handler is pending because of this run.
 func (p *pendingHandlers) setNotified(m program.Marker, notified bool) {
 	set(&p.notified, m.File(), notified)
+	delete(p.renewed, m.File())
+}
+
+// noteRenewed makes a handler due in this run, although an earlier one has made its change.
+func (p *pendingHandlers) noteRenewed(m program.Marker) {
+	if !p.notified[m.File()] {
+		p.setNotified(m, true)
+		set(&p.renewed, m.File(), true)
+	}
 }
 
 // addLeftover takes in the markers that an account has when the run first enters it. Those of other

@@ -80,11 +80,26 @@ func causeAmong(all []*item, handler string, origin program.Origin) int {
 // placeAfter returns the index of the handler's first place after its cause, or -1.
 func placeAfter(all []*item, cause int, handler string) int {
 	for i := cause; cause >= 0 && i < len(all); i++ {
-		if all[i].handles(handler) && !all[i].lazy && !all[i].dynamic {
+		if all[i].isPlaceOf(handler) && !all[i].lazy && !all[i].dynamic {
 			return i
 		}
 	}
 	return -1
+}
+
+// isPlaceOf is like [item.handles], but also knows the flow of a handler in YAML.
+func (it *item) isPlaceOf(handler string) bool {
+	m := it.placeMarker()
+	return m != nil && m.Name == handler
+}
+
+func (it *item) placeMarker() *program.Marker {
+	if c := it.call(); c != nil {
+		if m, isHandler := c.StandIn.(program.Marker); isHandler {
+			return &m
+		}
+	}
+	return it.marker()
 }
 
 // precedesItsUpdate reports whether a later place of the handler is a rolling update that has yet to begin on the
@@ -182,8 +197,8 @@ func (h *Host) warnOfMissedUpdates() {
 	}
 }
 
-func (it *item) reboots() bool {
-	_, is := it.marker().Action.(tasks.Rebooter)
+func reboots(m program.Marker) bool {
+	_, is := m.Action.(tasks.Rebooter)
 	return is
 }
 

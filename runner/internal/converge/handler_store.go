@@ -171,6 +171,9 @@ func (s *markerStore) learnMarkers(markers []program.Marker) error {
 // Claim implements [program.Driver].
 func (d *driver) Claim(handler program.Claimant, belongs func(program.Record) bool) []program.Record {
 	d.host.handlers.introduce(handler)
+	if d.cannotRunEarly(program.Marker{Name: handler.Name}) {
+		return nil
+	}
 	return d.host.handlers.claimAll(belongs)
 }
 

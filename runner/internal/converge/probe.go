@@ -73,6 +73,7 @@ func (h *Host) observeAhead(ctx context.Context, wanted, later []*item) (probed 
 	err = h.session.Do(ctx, b, take)
 	if first && err == nil {
 		h.handlers.leftover.dir.boot = h.session.Status().BootID
+		h.handlers.firstBoot = cmp.Or(h.handlers.firstBoot, h.handlers.leftover.dir.boot)
 		changed := h.matchAllMarkers()
 		if (changed || h.needsMatch()) && timeout == nil {
 			_, err = h.observeAhead(ctx, wanted, later)

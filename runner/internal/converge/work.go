@@ -190,6 +190,7 @@ func (h *Host) convergeOnce(ctx context.Context, items, beyond []*item) error {
 	}
 	for _, it := range items {
 		it.intended()
+		it.renewHandlers()
 	}
 	plans := planAll(items)
 	for ; len(plans) > 0; plans = plans[1:] {

@@ -16,7 +16,8 @@ import (
 // After a takeover, worker_recovery.go and worker_replay.go fill it in from the journal.
 type item struct {
 	// Set when it is made and listed. Only [Host.matchMarkers] replaces the step, or a marker in notify. Later, a branch sets
-	// quiet, mayBeSecret and resultUsed on its source, [delegation.updateRemote] copies them, and an [Update] shortens notify.
+	// quiet, mayBeSecret and resultUsed on its source, and [delegation.updateRemote] copies them. An [Update] shortens notify,
+	// and [item.renewHandlers] extends it.
 	step *program.Step
 	scope
 	host                 *Host       // that it runs on
@@ -44,6 +45,7 @@ type item struct {
 
 	precedesCause   *bool       // nil until [item.waitsForCause] has decided; [chainBuilder.replan] may revoke that
 	workAhead       pendingWork // see [item.pendingWorkAhead]
+	renews          []string    // the handlers that [item.renewHandlers] has added to notify
 	precedesUndrain bool        // see [Update.takeWaitingHandlers]
 
 	// Written by [observations]. The lookahead and the [probeIndex] only copy one, or give an empty one to

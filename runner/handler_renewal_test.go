@@ -1,0 +1,259 @@
+package runner_test
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hrun-dev/hrun/internal/dev/soak"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/playbook"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// upgrade is a recipe whose restart has to follow a migration, and also has a place in an earlier stage.
+type upgrade struct {
+	service
+	handler   string // "Go" or "YAML"
+	flush     string // likewise
+	migration string // "IfChanged", "call", "delegated" or "handler"
+	cause     string // "plain", "in After" or "after a result"
+	recovery  string // "apply", "plan", or what else happens before the migration succeeds
+}
+
+func (u upgrade) restart(h *recipes.Host) *recipes.Handler {
+	if u.handler == "YAML" {
+		return playbook.Handler(h, fmt.Sprintf("{name: restart, shell: %q}", u.step("restart", "true")))
+	}
+	return u.service.restart(h)
+}
+
+func (u upgrade) build(p *recipes.Play) error {
+	var version recipes.Step
+	p.Stage("install", p.Inventory.Hosts(), asRole(func(h *recipes.Host) {
+		h.Task(u.l.word("a", "unit", u.unit)).Notify(u.restart(h))
+		if u.flush == "YAML" {
+			playbook.Task(h, "meta: flush_handlers")
+		}
+		version = h.Task(command.Read{Name: "version", Script: "echo 1"})
+	}))
+	if u.cause == "after a result" {
+		_, known := p.Result(version)
+		if !known {
+			return nil
+		}
+	}
+	p.Stage("configure", p.Inventory.Hosts(), asRole(u.configure))
+	return nil
+}
+
+func (u upgrade) configure(h *recipes.Host) {
+	script := u.step("migrate", "true")
+	var handlers []*recipes.Handler
+	if u.migration == "handler" {
+		handlers = append(handlers, h.Handler("migrate", command.Action{Script: script}))
+	}
+	handlers = append(handlers, u.restart(h))
+	change := func(h *recipes.Host, _ recipes.Result) error {
+		conf := h.Task(u.l.word("a", "conf", "good")).Notify(handlers...)
+		switch u.migration {
+		case "IfChanged":
+			h.Task(command.Run{Name: "migrate", Script: script}).IfChanged(conf)
+		case "delegated":
+			h.Task(command.Run{Name: "migrate", Script: script}).On(u.l.host[1]).IfChanged(conf)
+		case "call":
+			playbook.Task(h, fmt.Sprintf("{name: migrate, shell: %q}", script)).IfChanged(conf)
+		}
+		return nil
+	}
+	h.Do(command.Read{Name: "pause", Script: "! " + sh.Cmd("grep", "-qsx", "pause", u.l.path("a", "broken"))})
+	if u.cause == "in After" {
+		h.After(recipes.Step{}, change)
+	} else {
+		h.AddError(change(h, recipes.Result{}))
+	}
+}
+
+func upgrades() (all []upgrade) {
+	for _, places := range [][2]string{{"Go", "Go"}, {"Go", "YAML"}, {"YAML", "Go"}, {"YAML", "YAML"}} {
+		for _, migration := range []string{"IfChanged", "call", "delegated", "handler"} {
+			for _, cause := range []string{"plain", "in After", "after a result"} {
+				for _, recovery := range []string{"apply", "plan", "notified early", "notified early and interrupted", "interrupted"} {
+					all = append(all, upgrade{handler: places[0], flush: places[1], migration: migration, cause: cause, recovery: recovery})
+				}
+			}
+		}
+	}
+	return all
+}
+
+// The first run fails in its migration. The next may notify the restart early, or fail before the migration.
+func TestRestartFollowsAPendingMigration(t *testing.T) {
+	t.Parallel()
+	for _, u := range soak.Sample(t, 24, upgrades()...) {
+		t.Run(fmt.Sprintf("handler in %s/flush in %s/%s/%s/%s", u.handler, u.flush, u.migration, u.cause, u.recovery), func(t *testing.T) {
+			t.Parallel()
+			l := newLab(t, "a", "delegate")
+			u.service = service{l: l, unit: "1"}
+			onlyA := runner.Options{Limit: "a"}
+			l.write("a", "unit", "1\n")
+			fail := func(step string) {
+				l.write("a", "broken", step+"\n")
+				_, err := l.apply(t.Context(), onlyA, u.build)
+				if err == nil {
+					t.Fatalf("%s has not failed", step)
+				}
+				l.write("a", "broken", "")
+			}
+			fail("migrate")
+			if strings.HasPrefix(u.recovery, "notified early") {
+				u.unit = "2"
+			}
+			if strings.HasSuffix(u.recovery, "interrupted") {
+				fail("pause")
+			}
+			var err error
+			if u.recovery == "plan" {
+				l.viaFile(onlyA, u.build)
+			} else {
+				_, err = l.apply(t.Context(), onlyA, u.build)
+			}
+			log := l.read("a", "log")
+			early, found := strings.CutSuffix(log, "migrate\nrestart\n")
+			skipsScript := u.migration == "handler" && u.cause == "plain" && u.unit == "1" && early != ""
+			if err != nil || !found || strings.Contains(early, "migrate") || skipsScript {
+				t.Errorf("the log is %q; error: %v", log, err)
+			}
+			l.expectNothingPending()
+		})
+	}
+}
+
+func TestPendingMigrationOnlyRenewsHandlersThatAreOwed(t *testing.T) {
+	t.Parallel()
+	for _, why := range []string{"another cause has it", "it was dropped", "the failure was ignored"} {
+		t.Run(why, func(t *testing.T) {
+			t.Parallel()
+			l := newLab(t, "a")
+			s := service{l: l, unit: "1"}
+			l.write("a", "unit", "1\n")
+			site := recipe(func(p *recipes.Play) error {
+				return p.On("all", asRole(func(h *recipes.Host) {
+					if why != "it was dropped" {
+						s.install(h)
+						h.Flush()
+					}
+					unit := h.Task(l.word("a", "unit", "1")).Notify(s.restart(h))
+					conf := h.Task(l.word("a", "conf", "good"))
+					if why != "another cause has it" {
+						conf.Notify(s.restart(h))
+					}
+					migrate := h.Task(command.Run{Name: "migrate", Script: s.step("migrate", "true")}).IfChanged(unit, conf)
+					if why == "the failure was ignored" {
+						migrate.IgnoreFailure()
+					}
+				}))
+			})
+			l.write("a", "broken", "migrate\n")
+			_, err := l.apply(t.Context(), runner.Options{}, site)
+			if (err == nil) != (why == "the failure was ignored") {
+				t.Fatalf("the first run has returned %v", err)
+			}
+			if why == "it was dropped" {
+				l.remove("state-a", "owed/to-restart")
+			}
+			l.write("a", "broken", "")
+			l.write("a", "log", "")
+			_, err = l.apply(t.Context(), runner.Options{}, site)
+			log, _ := os.ReadFile(l.path("a", "log"))
+			if err != nil || strings.Contains(string(log), "restart") {
+				t.Errorf("the log is %q; error: %v", log, err)
+			}
+		})
+	}
+}
+
+func TestRenewedHandlerIsStillShownAsPending(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a")
+	s := service{l: l, conf: "good"}
+	site := recipe(func(p *recipes.Play) error { return p.On("all", asRole(s.configure)) })
+	l.write("a", "broken", "migrate\n")
+	_, err := l.apply(t.Context(), runner.Options{}, site)
+	if err == nil {
+		t.Fatal("the first run has succeeded")
+	}
+	l.write("a", "broken", "")
+	rec, _ := l.succeeds(false, site)
+	for _, e := range rec.events {
+		if e.Type == report.TypeHandler && e.Result == report.Changed && e.Leftover != nil && e.Leftover.Task == "cell conf" {
+			return
+		}
+	}
+	t.Errorf("no handler names its cause: %s", rec.results())
+}
+
+// The host boots between a change and the script that completes it, and the run fails before its own reboot.
+func TestRebootBeforeAScriptDoesNotCountAfterACrash(t *testing.T) {
+	t.Parallel()
+	for _, when := range []string{"between two runs", "within the run"} {
+		t.Run(when, func(t *testing.T) {
+			t.Parallel()
+			m := newMachine(t)
+			step := func(name string) action {
+				return action{Name: name, Log: m.path("a", "log"), Unless: m.path("a", "no "+name)}
+			}
+			stage := func() *recipes.Stage {
+				return m.stage("s", func(h *recipes.Host) {
+					generate, test := h.Handler("generate", step("generate")), h.Handler("test", step("test"))
+					reboot := h.Handler("reboot", bootedInto{m, "", time.Minute})
+					h.DoThen(m.word("a", "grub", "1"), generate, reboot)
+					h.DoThen(m.word("a", "other", "1"), test)
+					if when == "within the run" {
+						h.Do(bootedInto{m, "the-second", time.Minute})
+					}
+				})
+			}
+			fail := func(name string, react func(report.Event)) {
+				m.write("a", "no "+name, "")
+				_, err := m.on(stage(), react)
+				if err == nil {
+					t.Fatalf("%s has not failed", name)
+				}
+				m.remove("a", "no "+name)
+			}
+			if when == "between two runs" {
+				fail("generate", func(report.Event) {})
+				m.boot("the-second", 0)
+			}
+			fail("test", goingDown(func() { m.boot("the-second", 0) }))
+			_, err := m.on(stage(), goingDown(func() { m.boot("the-third", 0) }))
+			m.expectLog("generate\ntest\n", err)
+			m.expectText(m.read("a", "boot"), "the-third\n")
+		})
+	}
+}
+
+func TestDelegatedTaskNotifiesAHandlerInYAML(t *testing.T) {
+	t.Parallel()
+	for _, script := range []sh.Script{"true", "false"} { // a failed script may have changed something
+		l := newLab(t, "a", "delegate")
+		u := upgrade{service: service{l: l}, handler: "YAML"}
+		site := recipe(func(p *recipes.Play) error {
+			return p.On("a", asRole(func(h *recipes.Host) {
+				h.Task(command.Run{Name: "change", Script: script}).On(l.host[1]).IgnoreFailure().Notify(u.restart(h))
+			}))
+		})
+		rec, _ := l.succeeds(true, site)
+		if !strings.Contains(rec.results(), "restart=planned") {
+			t.Errorf("%s: the check has %s", script, rec.results())
+		}
+		_, err := l.apply(t.Context(), runner.Options{}, site)
+		l.expectLog("restart\n", err)
+	}
+}
