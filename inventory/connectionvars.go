@@ -58,6 +58,7 @@ func connect(h *Host) []error {
 	}
 	r.boolean(new(bool), "hrun_check_commands") // only validated here; playbooks read it
 	r.boolean(new(bool), "hrun_refuse_foreign_links")
+	r.boolean(new(bool), warning.StrictVariable)
 	r.text(new(string), "hrun_record") // a boolean or a name
 	r.acceptedWarnings()
 	r.misspelt()
@@ -283,7 +284,7 @@ func (r *variableReader) acceptedWarnings() {
 func (r *variableReader) misspelt() {
 	known := []string{
 		"hrun_via", "hrun_address", "hrun_ssh_ca", "hrun_state", "hrun_queue", "hrun_check_commands", "hrun_refuse_foreign_links",
-		"hrun_record", "hrun_ssh_client", warning.Variable,
+		"hrun_record", "hrun_ssh_client", warning.Variable, warning.StrictVariable,
 	}
 	var unknown []string
 	for name := range r.host.Vars {

@@ -87,6 +87,7 @@ func (f Filter) build(ctx context.Context, known Facts, inv *inventory.Inventory
 	if !f.IsZero() || slices.Contains(p.tags, Never) {
 		f.trim(p)
 	}
+	p.warnOfLimitedBuilds()
 	p.findConflicts()
 	p.warnOfTaskOrders()
 	p.warnOfUnaskedFacts()

@@ -4,10 +4,11 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
-// Users do not think of a stage on the control node when they select tags, just as when they write a limit.
+// Users do not think of a stage on the control node when they select tags or write a limit.
 
 var localRead = lazyregexp.New(`\.(Local|Entries|DirFS|Glob|Open|ReadDir|ReadFile|RenderFile)\(`)
 
@@ -31,8 +32,23 @@ func (p *Play) warnOfSkippedBuilds(builds []*Stage) {
 	runs := func(s *Stage) bool { return len(s.Hosts) > 0 }
 	for i, s := range p.Stages {
 		isSkipped := slices.Contains(builds, s) && !runs(s)
-		if isSkipped && slices.ContainsFunc(p.Stages[i:], runs) && (p.sourceHas(localRead()) || !p.hasSource()) {
+		if isSkipped && slices.ContainsFunc(p.Stages[i:], runs) && p.mayReadLocalFiles() {
 			p.Warn("%s", warning.LocalFile.Labelf("stage %s is skipped, since it has no tags; if it makes files, later stages send the old ones; to run it, give it a selected tag or %q", s.Name, Always))
 		}
 	}
 }
+
+// warnOfLimitedBuilds is like [Play.warnOfSkippedBuilds], for the stages that the limit leaves out.
+func (p *Play) warnOfLimitedBuilds() {
+	isSelected := func(h *Host) bool { return program.BuildOf(p.ctx).Selects(h.Name) }
+	runs := func(s *Stage) bool { return slices.ContainsFunc(s.Hosts, isSelected) }
+	isUsersChange := func(w Work) bool { return !w.caller.InHrun() && isTask(w) && mayChange(w.Task) }
+	for i, s := range p.Stages {
+		isSkipped := s.worksOnControlNode() && !runs(s) && slices.ContainsFunc(s.Hosts[0].Work, isUsersChange)
+		if isSkipped && slices.ContainsFunc(p.Stages[i:], runs) && p.mayReadLocalFiles() {
+			p.Warn("%s", warning.LocalFile.Labelf("if stage %s makes files, later stages send the old ones; to run it, add %s to the limit", s.Name, s.Hosts[0].Name))
+		}
+	}
+}
+
+func (p *Play) mayReadLocalFiles() bool { return p.sourceHas(localRead()) || !p.hasSource() }

@@ -13,3 +13,8 @@ func (q *request) accepts(host string, name warning.Name) bool {
 	}
 	return warning.Accepted(name, roster.Hosts(q.inv)...)
 }
+
+// refuses reports whether a warning fails the run.
+func (q *request) refuses(name warning.Name) bool {
+	return warning.Refused(name, roster.Hosts(q.inv)...)
+}

@@ -102,7 +102,7 @@ func (q *request) engine(ctx context.Context, check bool, approve func(report.Ev
 		Dialer: q.dialer(ctx), Reporter: out, Known: q.secrets.Known(), Learned: &q.mask.Set, Check: check, Approve: approve,
 		Limit: q.limit, LimitText: o.Limit, Forks: o.Forks, Tries: o.Tries, Serial: o.Serial, MaxFail: o.MaxFail,
 		DialTimeout: o.DialTimeout, LockWait: o.LockWait, FactTimeout: o.FactTimeout, TaskTimeout: max(0, o.TaskTimeout),
-		Audience: o.audience(), Patient: o.CommandLine, Timing: o.timing, Accepted: q.accepts, StrictCheck: o.StrictCheck,
+		Audience: o.audience(), Patient: o.CommandLine, Timing: o.timing, Accepted: q.accepts, Refused: q.refuses, StrictCheck: o.StrictCheck,
 		HostRecord: q.hostRecord(ctx), UndoOnLockout: o.undoOnLockout(), StaleCaches: q.staleCaches,
 	}
 }

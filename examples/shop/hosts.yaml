@@ -13,5 +13,6 @@ all:
     ansible_user: debian
     ansible_become: true
     hrun_record: shop
+    hrun_strict_recipes: true
     deploy:
       domain: shop.example.org

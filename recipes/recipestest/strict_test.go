@@ -65,3 +65,29 @@ func TestSecondApplyOfEditsToASecret(t *testing.T) {
 		}
 	}
 }
+
+func TestDoubtEndsATestOfStrictRecipes(t *testing.T) {
+	var node string
+	lastHostWins := recipes.RoleFunc(func(h *recipes.Host) error {
+		node = h.Name
+		h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error {
+			h.Do(file.Content{Path: "/etc/node", Body: node})
+			return nil
+		})
+		return nil
+	})
+	for vars, want := range map[string]string{
+		"":                         "",
+		"hrun_strict_recipes=true": "the warning overwritten-field is an error",
+		"hrun_strict_recipes=true\nhrun_accept_warnings=overwritten-field": "",
+	} {
+		why := fatal(t, func(t testing.TB) {
+			inv := recipestest.Inventory(t, "a\nb\n[all:vars]\n"+vars+"\n")
+			site := recipe(func(p *recipes.Play) error { return p.On("all", lastHostWins) })
+			recipestest.Simulate(t, recipestest.Build(t, inv, site)).Apply()
+		})
+		if !strings.Contains(why, want) || want == "" && why != "" {
+			t.Errorf("%q: the test has ended with %q", vars, why)
+		}
+	}
+}

@@ -12,6 +12,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/hrun-dev/hrun/internal/config/roster"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
@@ -69,7 +71,7 @@ type Task struct {
 
 // Run checks or applies a play that needs no facts. Hosts work one after another, nothing
 // waits, and previews print nothing. Failures of hosts are events; the error is a panic
-// in a task, in hosts or in the reporter.
+// in a task, in hosts or in the reporter, or a warning that hrun_strict_recipes makes an error.
 func Run(ctx context.Context, play *recipes.Play, hosts Hosts, check bool, reporter report.Reporter) error {
 	return run(ctx, play, hosts, converge.Config{Check: check}, reporter)
 }
@@ -85,10 +87,19 @@ func run(ctx context.Context, play *recipes.Play, hosts Hosts, cfg converge.Conf
 			reporter.Report(e)
 		}
 	})}
+	events.Refused = func(name warning.Name) bool {
+		return play.Inventory != nil && warning.Refused(name, roster.Hosts(play.Inventory)...)
+	}
 	events.Mask.AddStages(play.Stages)
 	events.Mask.FollowPlays([]*recipes.Play{play}, nil)
 	if err := events.Mask.Err(); err != nil {
 		return err
+	}
+	unreported := event.Emitter{Refused: events.Refused}
+	unreported.Warn(play.Warnings...)
+	refusal := unreported.Refusal()
+	if refusal != nil {
+		return events.Mask.Error(refusal)
 	}
 	cfg.Open = func(h inventory.Host) converge.Session {
 		isLocal := h.Connection.Kind == inventory.Local
@@ -120,5 +131,5 @@ func run(ctx context.Context, play *recipes.Play, hosts Hosts, cfg converge.Conf
 			return fmt.Errorf("%s: %w\n%s", h.Name, e, e.Stack)
 		}
 	}
-	return events.Err()
+	return errors.Join(events.Err(), events.Mask.Error(events.Refusal()))
 }

@@ -9,6 +9,8 @@ import (
 )
 
 const hosts = `
+[all:vars]
+hrun_strict_recipes=true
 [db]
 db1 hrun_address=192.0.2.10/24
 [web]

@@ -220,7 +220,7 @@ func (b *builder) afterStage(ctx context.Context, s *recipes.Stage) bool {
 		err = c.settersAfterStage(ctx)
 	}
 	b.endComparison()
-	b.stale = b.failure(cmp.Or(c.checkWritten(), err))
+	b.stale = b.failure(cmp.Or(c.checkWritten(), err, b.run.events.Refusal()))
 	if !b.outdated && b.stale == nil {
 		return true
 	}

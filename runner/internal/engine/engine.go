@@ -44,6 +44,7 @@ type Engine struct {
 	Limit     func(host string) bool
 	LimitText string
 	Accepted  func(host string, name warning.Name) bool // see [event.Emitter]
+	Refused   func(warning.Name) bool                   // likewise
 
 	HostRecord  *hostrecord.Options // see [converge.Config]
 	Leftovers   *Leftovers          // may be nil; needs HostRecord
@@ -105,7 +106,7 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 	for more := true; more && err == nil; more = b.advance(ctx) {
 		var now, later []*recipes.Stage
 		now, later, err = b.next(ctx)
-		err = b.gathered.explain(err)
+		err = cmp.Or(b.gathered.explain(err), b.failure(r.events.Refusal()))
 		if err == nil {
 			err = r.requireRecords(slices.Concat(now, later))
 		}
@@ -133,6 +134,7 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 	err = b.refuseRetry(err)
 	b.warnOfOldUses()
 	b.warnOfOldEmbeds()
+	err = cmp.Or(err, r.events.Refusal())
 	if err != nil {
 		return b.done, err
 	}
@@ -170,9 +172,13 @@ func (e Engine) Run(ctx context.Context, stages []*recipes.Stage) (report.Summar
 		warnings = append(warnings, p.Warnings...)
 	}
 	r.events.Warn(warnings...)
+	refusal := r.events.Refusal()
+	if refusal != nil {
+		return report.Summary{Check: e.Check}, refusal
+	}
 	r.fleet.NoteOrigins(stages)
 	r.stages(ctx, stages, nil)
-	return r.finish(ctx, stages, nil)
+	return r.finish(ctx, stages, r.events.Refusal())
 }
 
 // Resend reports an event of an earlier run, with a run's protection from the reporter.

@@ -35,7 +35,7 @@ type run struct {
 }
 
 func (e Engine) start(ctx context.Context) *run {
-	r := &run{engine: e, started: time.Now(), events: &event.Emitter{Reporter: e.Reporter, Audience: e.Audience, Accepted: e.Accepted}}
+	r := &run{engine: e, started: time.Now(), events: &event.Emitter{Reporter: e.Reporter, Audience: e.Audience, Accepted: e.Accepted, Refused: e.Refused}}
 	r.events.Callback.Canceled, r.results.Canceled = e.impatience(ctx), e.impatience(ctx)
 	r.events.Mask.Outer = e.Learned
 	if e.Secrets != nil {

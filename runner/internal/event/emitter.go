@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"errors"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
@@ -26,8 +27,11 @@ type Emitter struct {
 
 	// Accepted reports whether a host, or for "" the whole inventory, accepts a warning. It may be nil.
 	Accepted func(host string, name warning.Name) bool
+	// Refused reports whether a warning is an error too; see [Emitter.Refusal]. It may be nil.
+	Refused func(warning.Name) bool
 
-	warned sync.Map
+	warned  sync.Map
+	refusal atomic.Pointer[doubtError]
 }
 
 // Emit adds the time, masks secrets and reports the event.
@@ -70,10 +74,22 @@ func (em *Emitter) WarnOf(host, joined string) {
 		if name != "" && em.Accepted != nil && em.Accepted(host, name) {
 			continue
 		}
+		if em.Refused != nil && em.Refused(name) {
+			em.refusal.CompareAndSwap(nil, &doubtError{name: name, text: text})
+		}
 		if _, sent := em.warned.LoadOrStore(text, true); !sent {
 			em.Emit(report.Event{Kind: report.Warning, Warning: text, WarningName: string(name)})
 		}
 	}
+}
+
+// Refusal returns the first warning that is an error too, or nil. It is not masked.
+func (em *Emitter) Refusal() error {
+	first := em.refusal.Load()
+	if first == nil {
+		return nil
+	}
+	return first
 }
 
 // Hint says what the audience can do about err; it may be empty.

@@ -1,0 +1,18 @@
+package event
+
+import "github.com/hrun-dev/hrun/internal/diag/warning"
+
+// doubtError is a warning that the inventory has made an error; see [warning.Refused].
+type doubtError struct {
+	name warning.Name
+	text string
+}
+
+func (e *doubtError) Error() string {
+	return "the warning " + string(e.name) + " is an error with " + warning.StrictVariable + ": " + e.text
+}
+
+// Hint says how to go on.
+func (e *doubtError) Hint() string {
+	return "if the recipe is right as it is, add " + string(e.name) + " to " + warning.Variable + " in all.vars"
+}
