@@ -206,14 +206,14 @@ func (b *builder) localChanges() string { return b.facts[program.PastHost][progr
 func (b *builder) spec(play *recipes.Play, into *pausedBuild, match pausedbuild.Matcher) pausedbuild.Spec {
 	return pausedbuild.Spec{Job: play.Context(), Match: match, Run: func(id string) {
 		into.facts = recipes.Facts{}
-		b.copyFacts(into.facts)
+		copyFacts(into.facts, b.facts)
 		into.facts.Add(program.PastHost, pausedbuild.Fact, id)
 		into.play, _ = b.plainBuild(into.facts) // a new build reports an error that is real
 	}}
 }
 
-func (b *builder) copyFacts(to recipes.Facts) {
-	for host, facts := range b.facts {
+func copyFacts(to, from recipes.Facts) {
+	for host, facts := range from {
 		to[host] = maps.Clone(facts)
 	}
 }
@@ -252,7 +252,7 @@ func (b *builder) finish(paused *pausedBuild) *sideBuild {
 	defer b.collected.Revert()
 	b.guarded(func() {
 		if !paused.Released() {
-			b.copyFacts(paused.facts)
+			copyFacts(paused.facts, b.facts)
 			paused.redo()
 		}
 		paused.countReads(func() { paused.Finish(b.localChanges()) })
