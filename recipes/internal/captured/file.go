@@ -54,7 +54,9 @@ func (f *File) parse(source []byte) *ast.File {
 	if err != nil {
 		return &ast.File{Name: ast.NewIdent("_")}
 	}
-	f.dropTypeArguments(syntax)
+	for _, declaration := range syntax.Decls {
+		f.dropTypeArguments(declaration)
+	}
 	return syntax
 }
 

@@ -26,40 +26,59 @@ func genericsIn(sources ...[]byte) map[generic]bool {
 }
 
 // dropTypeArguments turns r.keep[string] into r.keep, so that the analysis does not take it for an element of a map.
-func (f *File) dropTypeArguments(file *ast.File) {
-	drop := func(list []ast.Expr) {
-		for i, e := range list {
-			list[i] = f.withoutTypeArguments(e)
+func (f *File) dropTypeArguments(declaration ast.Decl) {
+	drop := func(e *ast.Expr, isCalled bool) {
+		function, arguments := splitIndex(*e)
+		_, isSelector := function.(*ast.SelectorExpr)
+		mayBeImported := isCalled && isSelector && mayBeType(arguments[0], declaration)
+		if mayBeImported || function != nil && f.generics()[generic{nameOf(function), isSelector}] {
+			*e = function
 		}
 	}
-	for n := range ast.Preorder(file) {
+	dropAll := func(list []ast.Expr) {
+		for i := range list {
+			drop(&list[i], false)
+		}
+	}
+	for n := range ast.Preorder(declaration) {
 		switch n := n.(type) {
 		case *ast.CallExpr:
-			n.Fun = f.withoutTypeArguments(n.Fun)
-			drop(n.Args)
+			drop(&n.Fun, true)
+			dropAll(n.Args)
 		case *ast.AssignStmt:
-			drop(n.Rhs)
+			dropAll(n.Rhs)
 		case *ast.ValueSpec:
-			drop(n.Values)
+			dropAll(n.Values)
 		case *ast.ReturnStmt:
-			drop(n.Results)
+			dropAll(n.Results)
 		case *ast.KeyValueExpr:
-			n.Value = f.withoutTypeArguments(n.Value)
+			drop(&n.Value, false)
 		}
 	}
 }
 
-func (f *File) withoutTypeArguments(e ast.Expr) ast.Expr {
-	var function ast.Expr
+// splitIndex returns nil unless an expression ends in brackets.
+func splitIndex(e ast.Expr) (indexed ast.Expr, indexes []ast.Expr) {
 	switch e := e.(type) {
 	case *ast.IndexExpr:
-		function = e.X
+		return e.X, []ast.Expr{e.Index}
 	case *ast.IndexListExpr:
-		function = e.X
+		return e.X, e.Indices
 	}
-	_, isMethod := function.(*ast.SelectorExpr)
-	if function == nil || !f.generics()[generic{nameOf(function), isMethod}] {
-		return e
+	return nil, nil
+}
+
+// mayBeType reports whether an index may be a type argument. If it is a constant instead, the call is taken
+// for that of a field, whose code is just as unknown.
+func mayBeType(index ast.Expr, declaration ast.Decl) bool {
+	switch index.(type) {
+	case *ast.ArrayType, *ast.ChanType, *ast.FuncType, *ast.IndexListExpr, *ast.InterfaceType, *ast.MapType, *ast.StructType:
+		return true
 	}
-	return function
+	root := rootOf(index)
+	function, isFunction := declaration.(*ast.FuncDecl)
+	if isFunction && function.Type.TypeParams != nil && declaredIn(function.Type.TypeParams)[root] {
+		return true
+	}
+	return root != "" && !declaredIn(declaration)[root]
 }

@@ -1,6 +1,9 @@
 package captured
 
-import "testing"
+import (
+	"fmt"
+	"testing"
+)
 
 func TestGenericFunctionsAreFollowed(t *testing.T) {
 	const body = "(h *Host, x Result) error { h.Conceal(sh.NewSecret(x.Stdout)); return nil }\n"
@@ -21,6 +24,47 @@ func TestGenericFunctionsAreFollowed(t *testing.T) {
 			if !fn.Known() || !fn.Conceals {
 				t.Errorf("%s is not followed; in a sibling: %t", use, inSibling)
 			}
+		}
+	}
+}
+
+// The source of another package is not read, so only the form of a call shows its type arguments.
+func TestTypeArgumentsOfAnotherPackageHideNothing(t *testing.T) {
+	analyze := func(statement string) Function {
+		source := "package p\nfunc Build[T any](p *Play, h *Host, store *other.Store) {\nseen := &other.Set{}\n" +
+			"h.After(s, func(h *Host, x Result) error { " + statement + "; h.Do(task); return nil })\nh.Do(use(seen))\n}\n"
+		fn := Parse([]byte(source), nil).Functions()[4]
+		fn.body = nil
+		return fn
+	}
+	for _, statement := range []string{
+		"other.Map%s(x.Stdout)",
+		"_ = other.Map%s(x.Stdout)",
+		"other.Decode%s(x.Stdout, &seen)",
+		"h.Conceal(other.Map%s(x.Stdout))",
+		"_ = other.ReadFile%s(x.Stdout)",
+		"other.Fprint%s(seen, x.Stdout)",
+		"seen.Put%s(x.Stdout)",
+		"_ = seen.Put%s(x.Stdout)",
+		"store.Put%s(x.Stdout)",
+		"_ = store.Put%s(x.Stdout)",
+		"_ = store.LoadOrStore%s(key, 1)",
+	} {
+		want := analyze(fmt.Sprintf(statement, ""))
+		for _, arguments := range []string{"[string]", "[T]", "[*other.Row]", "[[]other.Row]", "[string, int]"} {
+			generic := fmt.Sprintf(statement, arguments)
+			if got := analyze(generic); got != want {
+				t.Errorf("%s:\ngot  %+v\nwant %+v", generic, got, want)
+			}
+		}
+	}
+}
+
+func TestIndexOfACalledElementIsKept(t *testing.T) {
+	for _, index := range []string{"x.Stdout", "key(x)"} {
+		source := "package p\nfunc (r *Role) On(h *Host) { h.After(s, func(h *Host, x Result) error { h.Conceal(r.parsers[" + index + "]()); return nil }) }\n"
+		if !Parse([]byte(source), nil).Functions()[2].Conceals {
+			t.Errorf("%s is lost", index)
 		}
 	}
 }
