@@ -173,3 +173,26 @@ func TestValueThatAfterSetsInALocalStageIsNoticed(t *testing.T) {
 		}
 	}
 }
+
+// The step that makes a file is gone from the next build, which is not the doing of After.
+func TestAfterIsNotBlamedForAStepThatHasMadeItsFile(t *testing.T) {
+	version := new("")
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		a.read("notes")
+		return a.onWeb(p, func(h *recipes.Host) {
+			if a.lacks("key") {
+				h.Do(a.run("echo made >key"))
+			}
+			h.After(h.Task(command.Read{Name: "version", Script: "printf 7"}), func(_ *recipes.Host, r recipes.Result) error {
+				*version = r.Stdout
+				return nil
+			})
+			h.Do(file.Content{Path: a.dir + "/out/known", Body: fmt.Sprint(*version != "unknown")})
+		})
+	})
+	a.write("notes", "unchanged")
+	result, err := a.client.Apply(t.Context(), a)
+	if err != nil || *version != "7" || strings.Contains(fmt.Sprint(result.Warnings), "a function of After") {
+		t.Errorf("version: %q; warnings: %q; error: %v", *version, result.Warnings, err)
+	}
+}
