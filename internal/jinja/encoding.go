@@ -21,6 +21,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/secret/pwhash"
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/stable"
 )
 
 func encodingFilters() map[string]filterFunc {
@@ -136,7 +137,7 @@ func passwordHash(v any, c *call) any {
 	}
 	name := "password_hash"
 	if c.env.RecordsInputs {
-		name += " " + digest(fmt.Sprintf("%q %v", password, o), "sha256")
+		name += " " + digest(fmt.Sprintf("%s %v", stable.Quote(password), o), "sha256")
 	}
 	return recorded(c, name, hash)
 }

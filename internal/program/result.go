@@ -7,6 +7,7 @@ import (
 	"unicode"
 
 	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/internal/text/stable"
 )
 
 // Result is how a step has turned out; recipes.Result documents the fields.
@@ -27,10 +28,7 @@ func ResultName(title, place string) string { return resultOf + title + " (" + p
 // built again once it is known, as for any other fact.
 func IsResult(fact string) bool { return strings.HasPrefix(fact, resultOf) }
 
-const (
-	factFormat = "%t %t %d %q %q %q"
-	cutSuffix  = " cut"
-)
+const cutSuffix = " cut"
 
 // The facts of a step that the run leaves out. They parse as skipped.
 const (
@@ -38,13 +36,13 @@ const (
 	FilteredOut  = `false true 0 "" "" "" filter`
 )
 
-// Fact returns the result as the text of a fact. Of Err, it keeps only the message.
+// Fact returns the result as the text of a fact. Of Err, it keeps only the message. Hosts store a digest of the facts.
 func (r Result) Fact() string {
 	message := ""
 	if r.Err != nil {
 		message = r.Err.Error()
 	}
-	fact := fmt.Sprintf(factFormat, r.Changed, r.Skipped, r.Status, r.Stdout, r.Stderr, message)
+	fact := fmt.Sprintf("%t %t %d %s %s %s", r.Changed, r.Skipped, r.Status, stable.Quote(r.Stdout), stable.Quote(r.Stderr), stable.Quote(message))
 	if r.Cut {
 		fact += cutSuffix
 	}
@@ -54,7 +52,7 @@ func (r Result) Fact() string {
 // ParseResult is the inverse of [Result.Fact].
 func ParseResult(fact string) (r Result, err error) {
 	var message string
-	if _, err := fmt.Sscanf(fact, factFormat, &r.Changed, &r.Skipped, &r.Status, &r.Stdout, &r.Stderr, &message); err != nil {
+	if _, err := fmt.Sscanf(fact, "%t %t %d %q %q %q", &r.Changed, &r.Skipped, &r.Status, &r.Stdout, &r.Stderr, &message); err != nil {
 		return Result{}, fmt.Errorf("not the result of a task: %w", err)
 	}
 	r.Cut = strings.HasSuffix(fact, cutSuffix)

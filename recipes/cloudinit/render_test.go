@@ -2,6 +2,7 @@ package cloudinit_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -62,5 +63,14 @@ func TestFilesKeepEveryByte(t *testing.T) {
 func TestTextMustBeText(t *testing.T) {
 	if _, err := (cloudinit.Config{Hostname: "a\xff"}).Text(); err == nil {
 		t.Errorf("%v", err)
+	}
+}
+
+func TestNewerCharacterIsNotWrittenAsALiteralBlock(t *testing.T) {
+	for content, isBlock := range map[string]bool{"é\n": true, "\u1C89\n": false} {
+		got := text(t, cloudinit.Config{WriteFiles: []cloudinit.File{{Path: "/a", Content: content}}})
+		if strings.Contains(got, "content: |") != isBlock {
+			t.Errorf("%+q gives:\n%s", content, got)
+		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/stable"
 )
 
 // Cloud-init reads with PyYAML, which is of YAML 1.1: there "no" is false, "="
@@ -50,13 +51,14 @@ func (t text) yaml() (*yaml.Node, error) {
 	return n, nil
 }
 
-// literal reports whether s can be written as a literal block without loss.
+// literal reports whether s can be written as a literal block without loss. The choice is part of the
+// seed's digest, so it must not change with the release of Go.
 func literal(s string) bool {
 	lines, whole := strings.CutSuffix(s, "\n")
 	if !whole || lines == "" || strings.HasSuffix(lines, "\n") || strings.ContainsAny(lines[:1], " \t\n") {
 		return false
 	}
-	return !strings.ContainsFunc(lines, func(r rune) bool { return r != '\t' && r != '\n' && !unicode.IsPrint(r) })
+	return !strings.ContainsFunc(lines, func(r rune) bool { return r != '\t' && r != '\n' && (!unicode.IsPrint(r) || stable.IsNewer(r)) })
 }
 
 // list is a sequence of values.

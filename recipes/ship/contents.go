@@ -83,7 +83,7 @@ func (c *contents) add(name string, e entry) error {
 		return fmt.Errorf("the release has two files called %s", name)
 	}
 	c.entries[name] = e
-	sum := sha256.Sum256(fmt.Appendf(nil, "%s %s %d %s %q %s", c.digest, stable.Quote(name), e.mode, stable.Quote(e.target), e.source.File.SHA256, e.source.Text))
+	sum := sha256.Sum256(fmt.Appendf(nil, "%s %s %d %s %s %s", c.digest, stable.Quote(name), e.mode, stable.Quote(e.target), stable.Quote(e.source.File.SHA256), e.source.Text))
 	c.digest = fmt.Sprintf("%x", sum)
 	return nil
 }

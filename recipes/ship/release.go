@@ -39,7 +39,7 @@ func (s Service) unitName() string       { return s.Name + ".service" }
 
 // digest leaves out the values of the secrets, so that nobody can test guesses against a release's name.
 func (s Service) digest(files contents) string {
-	sum := sha256.Sum256(fmt.Appendf(nil, "%q %s %s %s", files.digest, stable.Quote(s.unit("")), stable.Quote(s.environment()), stable.Quote(slices.Sorted(maps.Keys(s.SecretEnvironment)))))
+	sum := sha256.Sum256(fmt.Appendf(nil, "%s %s %s %s", stable.Quote(files.digest), stable.Quote(s.unit("")), stable.Quote(s.environment()), stable.Quote(slices.Sorted(maps.Keys(s.SecretEnvironment)))))
 	return fmt.Sprintf("%x", sum[:6])
 }
 

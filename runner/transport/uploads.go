@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/text/stable"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -26,7 +27,7 @@ func NewUploads(h inventory.Host) Uploads {
 	if c.Scope != "" {
 		of = append(of, c.Scope)
 	}
-	lock := fmt.Sprintf("%q", of)
+	lock := stable.Quote(of)
 	sum := sha256.Sum256([]byte(lock))
 	all := "hrun-" + hex.EncodeToString(sum[:6]) + "-"
 	return Uploads{all: all, own: all + rand.Text()}

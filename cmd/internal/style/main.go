@@ -1,6 +1,6 @@
 // Command style checks rules that vet and staticcheck lack: the header of an if or a switch does
-// not hide an effect, and a test neither skips silently nor depends on luck. It reads all Go files
-// below the current directory.
+// not hide an effect, a test neither skips silently nor depends on luck, and no hash gets text that
+// is quoted by Go's version of Unicode. It reads all Go files below the current directory.
 package main
 
 import (
@@ -11,6 +11,7 @@ import (
 	"io/fs"
 	"os"
 	"path"
+	"slices"
 )
 
 func main() {
@@ -45,7 +46,7 @@ func check(tree fs.FS) error {
 		for _, statement := range hiddenEffects(file) {
 			violations = append(violations, fmt.Errorf("%s: move this statement out of the header", positions.Position(statement.Pos())))
 		}
-		for _, v := range unreliableTests(name, file) {
+		for _, v := range slices.Concat(unreliableTests(name, file), unstableDigests(name, file)) {
 			violations = append(violations, fmt.Errorf("%s: %s", positions.Position(v.at.Pos()), v.advice))
 		}
 		return nil

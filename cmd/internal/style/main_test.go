@@ -48,3 +48,22 @@ func TestUnreliableTests(t *testing.T) {
 		}
 	}
 }
+
+func TestUnstableDigests(t *testing.T) {
+	const hash = "sum, n := sha256.New(), 0; "
+	for body, allowed := range map[string]bool{
+		`sha256.Sum256(fmt.Appendf(nil, "%q", s))`:       false,
+		`crc32.ChecksumIEEE([]byte(strconv.Quote(s)))`:   false,
+		`sha256.Sum256([]byte(stable.Quote(s)))`:         true,
+		`fmt.Sprintf("%q %x", s, sha256.Sum256(data))`:   true,
+		hash + `fmt.Fprintf(sum, "%d %q", n, s)`:         false,
+		hash + `io.WriteString(sum, strconv.Quote(s))`:   false,
+		hash + `fmt.Fprintf(sum, "%+q", s)`:              true,
+		hash + `fmt.Fprintf(out, "%q %x", s, sum.Sum())`: true,
+	} {
+		err := check(fstest.MapFS{"a/a.go": {Data: []byte("package a\nfunc _() {\n" + body + "\n}\n")}})
+		if (err == nil) != allowed {
+			t.Errorf("%s: got %v, want it allowed: %t", body, err, allowed)
+		}
+	}
+}

@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/jinja/syntax"
 	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/redact"
+	"github.com/hrun-dev/hrun/internal/text/stable"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -137,7 +138,7 @@ func (p pool) references(c code) *reading {
 
 func (p pool) intern(v *Variable) *Variable {
 	outcome, rest := sha256.New(), sha256.New()
-	_, _ = fmt.Fprintf(outcome, "%q%s%q%t", v.Name, v.Status, v.Reason, v.secret)
+	_, _ = fmt.Fprintf(outcome, "%s%s%s%t", stable.Quote(v.Name), v.Status, stable.Quote(v.Reason), v.secret)
 	v.Value.Fingerprint(outcome)
 	var counting, overridden []byte
 	for _, d := range v.Definitions {

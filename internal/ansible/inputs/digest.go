@@ -206,7 +206,7 @@ func (s *scan) settings() {
 	}
 	flags := []bool{config.Merge, config.Native, r.LegacyValues, r.ForceHandlers, set.NoInjectedFacts, set.SmartGathering, set.MissingHandlersWarn}
 	keywords := Fingerprint(value.Node{Kind: value.Mapping, Pairs: set.Keywords})
-	s.entries[fmt.Sprintf("settings %t %s %s %q %s", flags, private, stable.Quote(set.Managed), set.FactModules, keywords)] = true
+	s.entries[fmt.Sprintf("settings %t %s %s %s %s", flags, private, stable.Quote(set.Managed), stable.Quote(set.FactModules), keywords)] = true
 	if set.AnsibleVersion != "" {
 		s.entries["version "+set.AnsibleVersion] = true
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/text/stable"
 )
 
 // handlerRun is one turn of a handler that is due.
@@ -156,7 +157,7 @@ type handlerTurn struct {
 
 // id returns what the hosts have in common of a position within the handler.
 func (t *handlerTurn) id(position []int) string {
-	return fmt.Sprintf("%v %q #%d %v", t.pass, t.name, t.use, position[t.depth:])
+	return fmt.Sprintf("%v %s #%d %v", t.pass, stable.Quote(t.name), t.use, position[t.depth:])
 }
 
 // align puts the turn of the i-th handler in order with those of other hosts: first the play's, then the included ones.

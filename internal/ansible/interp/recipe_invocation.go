@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/text/stable"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -71,7 +72,7 @@ func (p *Play) fingerprint() string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	s := p.single
-	return fmt.Sprintf("%s %s %s %t %q", s.Action, inputs.Fingerprint(s.Args), inputs.Fingerprint(s.Vars), s.Become, p.assigned)
+	return fmt.Sprintf("%s %s %s %t %s", s.Action, inputs.Fingerprint(s.Args), inputs.Fingerprint(s.Vars), s.Become, stable.Quote(p.assigned))
 }
 
 // Call runs the play of [Run.Invoke] as a step of a recipe. See [program.Call].

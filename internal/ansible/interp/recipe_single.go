@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/text/stable"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -157,5 +158,5 @@ func (s *Single) nodes() []value.Node {
 
 // fingerprint identifies the task, its variables and its host.
 func (s *Single) fingerprint() string {
-	return fmt.Sprintf("%q %t %s", s.frame.host.Name, s.frame.becomes(), inputs.Fingerprint(value.Node{Kind: value.List, Items: s.nodes()}))
+	return fmt.Sprintf("%s %t %s", stable.Quote(s.frame.host.Name), s.frame.becomes(), inputs.Fingerprint(value.Node{Kind: value.List, Items: s.nodes()}))
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/config/ansiblecore/python"
 	"github.com/hrun-dev/hrun/internal/localos/input"
 	"github.com/hrun-dev/hrun/internal/localos/paths"
+	"github.com/hrun-dev/hrun/internal/text/stable"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/value/source"
 )
@@ -171,7 +172,7 @@ func (s *Session) ask(r *source.Resolver, stage Stage, dir string, entities map[
 }
 
 func (s *Session) askPlugins(r *source.Resolver, stage Stage, dir string, entities map[string]any, host json.RawMessage) ([]Answer, error) {
-	key := sha256.Sum256(fmt.Appendf(nil, "%s %q %q %s", stage, dir, entities, host))
+	key := sha256.Sum256(fmt.Appendf(nil, "%s %s %s %s", stage, stable.Quote(dir), stable.Quote(entities), host))
 	answers, asked := s.answers[key]
 	if asked || s.failures[key] != nil {
 		return answers, s.failures[key]
@@ -210,7 +211,7 @@ func (s *Session) warn(warnings []string) {
 }
 
 func (s *Session) layer(variables json.RawMessage, plugin string, at value.Place) (value.Layer, error) {
-	key := sha256.Sum256(fmt.Appendf(nil, "%q %q %s", at.File, at.Base, variables))
+	key := sha256.Sum256(fmt.Appendf(nil, "%s %s %s", stable.Quote(at.File), stable.Quote(at.Base), variables))
 	layer, known := s.layers[key]
 	if known || variables == nil {
 		return layer, nil

@@ -47,3 +47,9 @@ func TestOnlyReordered(t *testing.T) {
 		}
 	}
 }
+
+func TestNewerLetterSplitsAWord(t *testing.T) {
+	if words := SplitWords("é\u1C89b"); len(words) != 2 {
+		t.Errorf("got %+q", words)
+	}
+}

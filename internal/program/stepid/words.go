@@ -8,6 +8,7 @@ import (
 	"unicode"
 
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/stable"
 )
 
 // longText is the size in bytes beyond which a text is not searched for times and random values.
@@ -108,9 +109,10 @@ func (c Content) ChangedWords(old Content) map[string]int {
 	return counts
 }
 
-// SplitWords returns the runs of letters and digits in a text.
+// SplitWords returns the runs of letters and digits in a text. Markers are named after some of them, so a
+// character that only a later release of Go knows counts as neither.
 func SplitWords(text string) []string {
-	return strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	return strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) || stable.IsNewer(r) })
 }
 
 // words returns those of all texts, in order.

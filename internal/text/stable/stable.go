@@ -14,12 +14,12 @@ import (
 // Quote escapes those that are newer than Unicode 15.
 func Quote(v any) string {
 	quoted := fmt.Sprintf("%q", v)
-	if !strings.ContainsFunc(quoted, isNewer) {
+	if !strings.ContainsFunc(quoted, IsNewer) {
 		return quoted
 	}
 	var b strings.Builder
 	for _, r := range quoted {
-		if isNewer(r) {
+		if IsNewer(r) {
 			b.WriteString(strings.Trim(strconv.QuoteRuneToASCII(r), "'"))
 		} else {
 			b.WriteRune(r)
@@ -30,12 +30,13 @@ func Quote(v any) string {
 
 // AppendQuote is like [Quote] for a string, and usually allocates nothing.
 func AppendQuote(to []byte, s string) []byte {
-	if strings.ContainsFunc(s, isNewer) {
+	if strings.ContainsFunc(s, IsNewer) {
 		return append(to, Quote(s)...)
 	}
 	return strconv.AppendQuote(to, s)
 }
 
-func isNewer(r rune) bool {
+// IsNewer reports whether Unicode 15 lacks a character, so that its class depends on the release of Go.
+func IsNewer(r rune) bool {
 	return r > unicode.MaxASCII && !unicode.Is(rangetable.Assigned("15.0.0"), r)
 }

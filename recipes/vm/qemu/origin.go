@@ -6,6 +6,7 @@ import (
 	"path"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/text/stable"
 	"github.com/hrun-dev/hrun/recipes/vm/image"
 	"github.com/hrun-dev/hrun/recipes/vm/lab"
 )
@@ -45,7 +46,7 @@ func images(l lab.Lab) []Origin {
 // Dir returns the directory of the image's files. Each image description has its own
 // directory.
 func (o Origin) Dir() string {
-	name, content := "qemu-"+o.Release.Suite, fmt.Sprintf("%q", o.Release.Identity(packages(o.Release), options()...))+string(finish)
+	name, content := "qemu-"+o.Release.Suite, stable.Quote(o.Release.Identity(packages(o.Release), options()...))+string(finish)
 	if o.Base != "" {
 		name, content = "qemu-base", o.Base
 	}

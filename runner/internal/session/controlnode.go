@@ -6,6 +6,7 @@ import (
 	"os"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/text/stable"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -21,5 +22,5 @@ func IsSameCommand(holder string) bool { return strings.Contains(holder, command
 // commandLabel ends the owner in such a lock. Other hosts do not get it, since arguments may be secret.
 func commandLabel() string {
 	dir, _ := os.Getwd() // the arguments alone will do
-	return fmt.Sprintf(", command %04x", uint16(crc32.ChecksumIEEE(fmt.Appendf(nil, "%q %q", dir, os.Args))))
+	return fmt.Sprintf(", command %04x", uint16(crc32.ChecksumIEEE(fmt.Appendf(nil, "%s %s", stable.Quote(dir), stable.Quote(os.Args)))))
 }

@@ -26,6 +26,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/seal"
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/supervisor"
 	"github.com/hrun-dev/hrun/internal/program/durable"
+	"github.com/hrun-dev/hrun/internal/text/stable"
 )
 
 // maxRequest keeps the workflow's input, which has it in base64, below Temporal's warning.
@@ -181,12 +182,14 @@ func (r *Run) End(queue, failure string) supervisor.End {
 
 // Labels keep sealed data from being moved to another place.
 
-func requestLabel(id string) string { return fmt.Sprintf("request %q", id) }
+func requestLabel(id string) string { return "request " + stable.Quote(id) }
 
-func (r *Run) endLabel(queue string) string { return fmt.Sprintf("end %q %q %q", r.ID, r.salt, queue) }
+func (r *Run) endLabel(queue string) string {
+	return fmt.Sprintf("end %s %s %s", stable.Quote(r.ID), stable.Quote(r.salt), stable.Quote(queue))
+}
 
 func (r *Run) pieceLabel(p piece) string {
-	return fmt.Sprintf("piece %q %q %q %d %d %d %t", r.ID, r.salt, p.Queue, p.Session, p.Page, p.Part, p.More)
+	return fmt.Sprintf("piece %s %s %s %d %d %d %t", stable.Quote(r.ID), stable.Quote(r.salt), stable.Quote(p.Queue), p.Session, p.Page, p.Part, p.More)
 }
 
 func decode[T any](payloads *common.Payloads, into *T) error {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/gotool"
+	"github.com/hrun-dev/hrun/internal/text/stable"
 )
 
 // Cached returns the program for the packages, unless it was never built or one of
@@ -54,7 +55,7 @@ func entryOf(wanted Packages) (entry, error) {
 	for _, name := range []string{"GOFLAGS", "GOWORK", "GOENV", "GOTOOLCHAIN", "GOEXPERIMENT", "CGO_ENABLED"} {
 		key = append(key, os.Getenv(name))
 	}
-	sum := sha256.Sum256(fmt.Appendf(nil, "%q", key))
+	sum := sha256.Sum256([]byte(stable.Quote(key)))
 	// The user ID keeps root's files apart if sudo preserves $HOME.
 	return entry{filepath.Join(root, fmt.Sprint("hrun-recipes-", os.Geteuid()), fmt.Sprintf("%x", sum[:12]))}, nil
 }

@@ -12,6 +12,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/hrun-dev/hrun/internal/text/stable"
 )
 
 // sources maps directories to patterns of the files that a program is built from. Unlike
@@ -56,7 +58,7 @@ func (s sources) digest() (string, error) {
 			if f != nil {
 				defer f.Close()
 				size, _ := io.CopyBuffer(sum, struct{ io.Reader }{f}, buffer) // go reports files that it cannot read
-				fmt.Fprintf(sum, "\n%q %q %d\n", dir, name, size)
+				fmt.Fprintf(sum, "\n%s %s %d\n", stable.Quote(dir), stable.Quote(name), size)
 			}
 			if errors.Is(err, fs.ErrNotExist) { // such as an editor's lock, which is a dangling link
 				return nil
