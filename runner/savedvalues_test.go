@@ -151,3 +151,39 @@ func TestSavedValueOutOfSightGetsAWarning(t *testing.T) {
 	result, _ := a.client.Apply(t.Context(), a)
 	a.expectWarning(result, "hosts may have other values than that file")
 }
+
+// resultList keeps the output of its first stage.
+type resultList struct {
+	*artifact
+	resets bool
+	rows   []string
+}
+
+func (r *resultList) Build(p *recipes.Play) error {
+	if r.resets {
+		r.rows = nil
+	}
+	var asked recipes.Step
+	err := r.onWeb(p, func(h *recipes.Host) { asked = h.Task(r.run("echo 7")) })
+	result, known := p.Result(asked)
+	if !known {
+		return err
+	}
+	r.rows = append(r.rows, result.Stdout)
+	r.locally(p, "build", r.compile(""))
+	return errors.Join(err, r.ship(p))
+}
+
+func TestFieldThatGrowsAfterAResultGetsAWarning(t *testing.T) {
+	t.Parallel()
+	for _, resets := range []bool{false, true} {
+		r := &resultList{artifact: newArtifact(t, nil), resets: resets}
+		r.write("dist/app", "old")
+		result, err := r.client.Apply(t.Context(), r)
+		r.expectShipped(result, err)
+		warns := strings.Contains(strings.Join(result.Warnings, ""), "adds to the recipe's field rows")
+		if warns == resets || resets && len(r.rows) != 1 {
+			t.Errorf("resets: %v; rows: %q; warnings: %q", resets, r.rows, result.Warnings)
+		}
+	}
+}

@@ -73,3 +73,23 @@ func Growing(before, between, after Sizes) []string {
 	}
 	return slices.Sorted(maps.Keys(names))
 }
+
+// Growth is what some builds have added to each field. Unlike for [Growing], other code may run between them.
+type Growth map[field]int64
+
+// Add notes another build, and returns the sorted names of the fields that it has increased as much as an earlier one.
+func (g Growth) Add(before, after Sizes) (repeated []string) {
+	for f, size := range after {
+		was, existed := before[f]
+		step := size - was
+		if !existed || step <= 0 {
+			continue
+		}
+		if g[f] == step {
+			repeated = append(repeated, f.name)
+		}
+		g[f] = step
+	}
+	slices.Sort(repeated)
+	return repeated
+}

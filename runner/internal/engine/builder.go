@@ -84,8 +84,7 @@ type builder struct {
 }
 
 func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *builder {
-	b := &builder{run: r, facts: recipes.Facts{}, answers: map[any]any{}, awaited: map[string]string{}, postponed: map[[2]string]bool{}}
-	b.plainBuild = b.resetting(build)
+	b := &builder{run: r, plainBuild: build, facts: recipes.Facts{}, answers: map[any]any{}, awaited: map[string]string{}, postponed: map[[2]string]bool{}}
 	b.gathered.hadWork = map[string]bool{}
 	b.writeBacks.found = map[string]localWrite{}
 	b.restores = newRestores()
@@ -99,9 +98,8 @@ func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *build
 
 func (b *builder) build(known recipes.Facts) (play *recipes.Play, err error) {
 	b.guarded(func() {
-		b.watchFields(known, func() bool {
+		b.watchFields(func() {
 			b.lookForCaches(func() { play, err = b.countReads(known) })
-			return err == nil
 		})
 	})
 	if err == nil {
@@ -113,12 +111,6 @@ func (b *builder) build(known recipes.Facts) (play *recipes.Play, err error) {
 
 // guarded runs a build, or a part of one.
 func (b *builder) guarded(build func()) {
-	b.testGrowth()
-	b.guardBuild(build)
-	b.warnOfGrowth()
-}
-
-func (b *builder) guardBuild(build func()) {
 	b.collected.intact = false
 	b.sideBuilt = true
 	b.collected.Build(func() { b.saved.Build(build) })

@@ -206,14 +206,14 @@ func (b *builder) localChanges() string { return b.facts[program.PastHost][progr
 func (b *builder) spec(play *recipes.Play, into *pausedBuild, match pausedbuild.Matcher) pausedbuild.Spec {
 	return pausedbuild.Spec{Job: play.Context(), Match: match, Run: func(id string) {
 		into.facts = recipes.Facts{}
-		copyFacts(into.facts, b.facts)
+		b.copyFacts(into.facts)
 		into.facts.Add(program.PastHost, pausedbuild.Fact, id)
 		into.play, _ = b.plainBuild(into.facts) // a new build reports an error that is real
 	}}
 }
 
-func copyFacts(to, from recipes.Facts) {
-	for host, facts := range from {
+func (b *builder) copyFacts(to recipes.Facts) {
+	for host, facts := range b.facts {
 		to[host] = maps.Clone(facts)
 	}
 }
@@ -252,7 +252,7 @@ func (b *builder) finish(paused *pausedBuild) *sideBuild {
 	defer b.collected.Revert()
 	b.guarded(func() {
 		if !paused.Released() {
-			copyFacts(paused.facts, b.facts)
+			b.copyFacts(paused.facts)
 			paused.redo()
 		}
 		paused.countReads(func() { paused.Finish(b.localChanges()) })

@@ -2,7 +2,7 @@
 //
 // To compare two builds, the engine runs a recipe's code more often than the run itself needs. Build may then
 // reset a map, and a function of Host.After may append to a list twice. A [Guard] sees that in the
-// recipe's memory, so it needs no source, and takes it back. [Growth] does the same for what Build itself adds.
+// recipe's memory, so it needs no source, and takes it back.
 package kept
 
 import "reflect"

@@ -17,27 +17,14 @@ type snapshot struct {
 	values values
 	maps   map[unsafe.Pointer]reflect.Value
 	shared []reflect.Value // structs
-
-	names map[cell]string // of the closest field around each cell; may be nil
-	field string          // that is being walked
 }
 
-func take(recipes []any, known *types) snapshot { return takeWithNames(recipes, known, nil) }
-
-// takeWithNames fills in the names, unless they are nil.
-func takeWithNames(recipes []any, known *types, names map[cell]string) snapshot {
-	s := snapshot{types: known, values: values{}, maps: map[unsafe.Pointer]reflect.Value{}, names: names}
+func take(recipes []any, known *types) snapshot {
+	s := snapshot{types: known, values: values{}, maps: map[unsafe.Pointer]reflect.Value{}}
 	for _, r := range recipes {
 		s.walk(copyOf(reflect.ValueOf(r)), "", false)
 	}
 	return s
-}
-
-func (s *snapshot) add(c cell, v reflect.Value) {
-	s.values[c] = v
-	if s.names != nil {
-		s.names[c] = s.field
-	}
 }
 
 // reaches reports whether the snapshot has a variable, or the map of an entry.
@@ -73,7 +60,7 @@ func (s *snapshot) walk(v reflect.Value, own string, inPlace bool) {
 	case reflect.Invalid:
 	case reflect.Struct:
 		if inPlace && s.classOf(v.Type(), own).class == whole {
-			s.add(variable(v), copyOf(v))
+			s.values[variable(v)] = copyOf(v)
 		}
 		s.walkFields(v, own, inPlace)
 	case reflect.Array:
@@ -83,7 +70,7 @@ func (s *snapshot) walk(v reflect.Value, own string, inPlace bool) {
 			return
 		}
 		if inPlace {
-			s.add(variable(v), copyOf(v))
+			s.values[variable(v)] = copyOf(v)
 		}
 		s.follow(v, own)
 	}
@@ -108,7 +95,7 @@ func (s *snapshot) follow(v reflect.Value, own string) {
 		s.maps[v.UnsafePointer()] = copyOf(v)
 		for key, value := range v.Seq2() {
 			value = copyOf(value)
-			s.add(entry(v, key), value)
+			s.values[entry(v, key)] = value
 			s.walk(value, own, false)
 		}
 	}
@@ -124,21 +111,16 @@ func (s *snapshot) walkItems(list reflect.Value, own string, inPlace bool) {
 		}
 	case inPlace && list.Len() > 0 && list.Len()*int(item.Size()) <= maxBlock:
 		c := block(list)
-		s.add(c, c.get())
+		s.values[c] = c.get()
 	}
 }
 
 func (s *snapshot) walkFields(v reflect.Value, own string, inPlace bool) {
 	switch c := s.classOf(v.Type(), own); c.class {
 	case plain:
-		outer := s.field
 		for i := range v.NumField() {
-			if s.names != nil {
-				s.field = v.Type().Field(i).Name
-			}
 			s.walk(settable(v.Field(i)), c.own, inPlace)
 		}
-		s.field = outer
 	case shared:
 		s.shared = append(s.shared, v)
 	}
