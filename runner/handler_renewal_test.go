@@ -33,8 +33,7 @@ func (u upgrade) restart(h *recipes.Host) *recipes.Handler {
 	return u.service.restart(h)
 }
 
-func (u upgrade) build(p *recipes.Play) error {
-	var version recipes.Step
+func (u upgrade) install(p *recipes.Play) (version recipes.Step) {
 	p.Stage("install", p.Inventory.Hosts(), asRole(func(h *recipes.Host) {
 		h.Task(u.l.word("a", "unit", u.unit)).Notify(u.restart(h))
 		if u.flush == "YAML" {
@@ -42,6 +41,11 @@ func (u upgrade) build(p *recipes.Play) error {
 		}
 		version = h.Task(command.Read{Name: "version", Script: "echo 1"})
 	}))
+	return version
+}
+
+func (u upgrade) build(p *recipes.Play) error {
+	version := u.install(p)
 	if u.cause == "after a result" {
 		_, known := p.Result(version)
 		if !known {
@@ -136,7 +140,7 @@ func TestRestartFollowsAPendingMigration(t *testing.T) {
 
 func TestPendingMigrationOnlyRenewsHandlersThatAreOwed(t *testing.T) {
 	t.Parallel()
-	for _, why := range []string{"another cause has it", "it was dropped", "the failure was ignored"} {
+	for _, why := range []string{"another cause has it", "it was dropped", "the failure was ignored", "it has run at a flush in YAML"} {
 		t.Run(why, func(t *testing.T) {
 			t.Parallel()
 			l := newLab(t, "a")
@@ -144,6 +148,7 @@ func TestPendingMigrationOnlyRenewsHandlersThatAreOwed(t *testing.T) {
 			l.write("a", "unit", "1\n")
 			site := recipe(func(p *recipes.Play) error {
 				return p.On("all", asRole(func(h *recipes.Host) {
+					playbook.Task(h, "debug: {msg: hello}")
 					if why != "it was dropped" {
 						s.install(h)
 						h.Flush()
@@ -152,6 +157,9 @@ func TestPendingMigrationOnlyRenewsHandlersThatAreOwed(t *testing.T) {
 					conf := h.Task(l.word("a", "conf", "good"))
 					if why != "another cause has it" {
 						conf.Notify(s.restart(h))
+					}
+					if why == "it has run at a flush in YAML" {
+						playbook.Task(h, "meta: flush_handlers")
 					}
 					migrate := h.Task(command.Run{Name: "migrate", Script: s.step("migrate", "true")}).IfChanged(unit, conf)
 					if why == "the failure was ignored" {
@@ -236,6 +244,100 @@ func TestRebootBeforeAScriptDoesNotCountAfterACrash(t *testing.T) {
 			m.expectLog("generate\ntest\n", err)
 			m.expectText(m.read("a", "boot"), "the-third\n")
 		})
+	}
+}
+
+func TestRebootThatHasRunIsNotRenewed(t *testing.T) {
+	t.Parallel()
+	for _, by := range []string{"a flush in YAML", "a flush in After", "a task"} {
+		t.Run(by, func(t *testing.T) {
+			t.Parallel()
+			m := newMachine(t)
+			role := asRole(func(h *recipes.Host) {
+				generate := h.Handler("generate", action{Name: "generate", Log: m.path("a", "log")})
+				reboot := h.Handler("reboot", bootedInto{m, "", time.Minute})
+				upgrade := func(h *recipes.Host, _ recipes.Result) error {
+					kernel := h.Task(m.word("a", "kernel", "1")).Notify(reboot)
+					switch by {
+					case "a flush in YAML":
+						kernel.Notify(generate)
+						playbook.Task(h, "meta: flush_handlers")
+					case "a flush in After":
+						kernel.Notify(generate)
+						h.Flush()
+					default:
+						h.Do(bootedInto{m, "boot-1", time.Minute})
+					}
+					h.Task(command.Run{Name: "verify", Script: "true"}).IfChanged(kernel)
+					h.DoThen(m.word("a", "menu", "1"), generate)
+					return nil
+				}
+				if by == "a flush in After" {
+					h.After(recipes.Step{}, upgrade)
+				} else {
+					h.AddError(upgrade(h, recipes.Result{}))
+				}
+			})
+			boots := 0
+			options := m.options(&record{}, func(e report.Event) {
+				if says("going down")(e) {
+					boots++
+					m.boot(fmt.Sprint("boot-", boots), 0)
+				}
+			})
+			_, err := m.apply(t.Context(), options, func(p *recipes.Play) error { return p.On("all", role) })
+			if err != nil || boots != 1 {
+				t.Errorf("%d reboots; error: %v", boots, err)
+			}
+		})
+	}
+}
+
+// The first stage notifies the restart, and so uses up its marker. A flush in YAML then runs the pending script.
+func TestScriptAtAFlushInYAMLRenewsTheRestart(t *testing.T) {
+	t.Parallel()
+	for _, handler := range []string{"Go", "YAML"} {
+		l := newLab(t, "a")
+		l.write("a", "unit", "1\n")
+		u := upgrade{service: service{l: l, unit: "1"}, handler: handler, flush: "YAML", migration: "handler"}
+		site := recipe(func(p *recipes.Play) error {
+			u.install(p)
+			p.Stage("configure", p.Inventory.Hosts(), asRole(u.configure), asRole(func(h *recipes.Host) { playbook.Task(h, "meta: flush_handlers") }))
+			return nil
+		})
+		l.write("a", "broken", "migrate\n")
+		_, err := l.apply(t.Context(), runner.Options{}, site)
+		if err == nil {
+			t.Fatal("the first run has succeeded")
+		}
+		l.write("a", "broken", "")
+		u.unit = "2"
+		rec, _ := l.succeeds(true, site)
+		if strings.Count(rec.results(), "restart=planned") != 2 {
+			t.Errorf("handler in %s: the check has %s", handler, rec.results())
+		}
+		_, err = l.apply(t.Context(), runner.Options{}, site)
+		l.expectLog("restart\nmigrate\nrestart\n", err)
+	}
+}
+
+func TestStartBeforeAScriptDoesNotCountAtAFlushInYAML(t *testing.T) {
+	t.Parallel()
+	for first, want := range map[string]string{"generate": "generate\nrestart\n", "restart": "generate\n"} {
+		l := newLab(t, "a")
+		restart := timedRestart{l.path("a", "log"), l.path("a", "started")}
+		site := recipe(func(p *recipes.Play) error {
+			return p.On("all", asRole(func(h *recipes.Host) {
+				if first == "restart" {
+					h.Handler("restart", restart)
+				}
+				h.DoThen(l.word("a", "source", "1"), h.Handler("generate", action{Name: "generate", Log: restart.Log}), h.Handler("restart", restart))
+				h.Do(command.Run{Name: "start", Script: timedRestart{"/dev/null", restart.Started}.Do()})
+				playbook.Task(h, "meta: flush_handlers")
+			}))
+		})
+		_, err := l.apply(t.Context(), runner.Options{}, site)
+		l.expectLog(want, err)
 	}
 }
 

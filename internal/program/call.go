@@ -105,6 +105,8 @@ type Surroundings struct {
 	// Notices has one for each of the call's handlers. The call updates them.
 	Notices []Notice
 
+	Flushed bool // set by a call that has reached a flush of the handlers
+
 	// Later yields the calls that probably follow. The other steps on the way are probed with the next
 	// round trip. It is only for a [Lookahead].
 	Later iter.Seq[*Step]

@@ -182,7 +182,12 @@ func meta(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {
 		if c.scope.handler {
 			return nil, invalidError{errors.New("a handler cannot flush handlers")}
 		}
-		c.followUp = func(w *walker) error { return w.flush(sc, false) }
+		c.followUp = func(w *walker) error {
+			if w.inRecipe != nil && w.ahead == nil {
+				w.inRecipe.around.Flushed = true
+			}
+			return w.flush(sc, false)
+		}
 	case "clear_facts":
 		c.define(vars.State.WithoutFacts)
 	case "end_host":

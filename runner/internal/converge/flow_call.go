@@ -72,7 +72,9 @@ func (d *driver) run() error {
 	result, known, err := it.call().Run(d.ctx, own, around)
 	result.Changed = d.result.Changed
 	d.result = result
+	it.flushed = around.Flushed
 	if d.Check() {
+		d.keepRenewals(&before)
 		*h.markers = before
 	}
 	d.adopt(notices, around.Notices)

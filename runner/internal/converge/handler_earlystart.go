@@ -62,7 +62,7 @@ func (it *item) runsScriptOf(m program.Marker) bool {
 		return false
 	}
 	inYAML := it.step.Flow != nil && it.step.Title == m.String()
-	return inYAML || it.handles(m.Name) && !it.step.Caller.InHrun()
+	return inYAML || it.handles(m.Name) && !it.isBuiltIn()
 }
 
 func isDaemonReload(m program.Marker) bool {

@@ -44,7 +44,7 @@ func (it *item) trackNotified(r report.Result) {
 	h := it.owner
 	switch {
 	case !h.hasFlow() || h.fleet.cfg.Check:
-	case it.held != nil: // the flow keeps track of its own
+	case it.held != nil && len(it.renews) == 0: // the flow keeps track of its own
 	case r == report.Failed || r == report.Rescued:
 		h.handlers.noteUncertain(it.notify)
 	case r == report.Changed && it.result.Changed: // work that does not count leaves none

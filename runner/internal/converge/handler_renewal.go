@@ -14,41 +14,58 @@ import (
 // renewHandlers adds those handlers to the ones that the item notifies. Call it before the item's work.
 func (it *item) renewHandlers() {
 	own, h := it.workMarker(), it.host
-	isBuiltIn := it.call() == nil && it.step.Caller.InHrun()
-	if own == nil || h != it.owner || isBuiltIn {
+	if own == nil || h != it.owner || it.isBuiltIn() {
 		return
 	}
 	origin, wasPending := h.handlers.origins[own.Name]
-	if !wasPending && !h.hasRebooted() {
+	isFlushedInYAML := it.ofFlow != nil
+	if !wasPending && !isFlushedInYAML && !h.hasRebooted() {
 		return
 	}
 	all := h.workInOrder()
-	position := max(0, slices.Index(all, it))
-	wasPending = wasPending && !slices.ContainsFunc(all[:position], func(place *item) bool { return place.hasCompleted(own.Name) })
+	position := max(0, slices.IndexFunc(all, func(other *item) bool { return other == it || other.step == it.ofFlow }))
+	place := position
+	if isFlushedInYAML { // that goes through the handlers in the order of their next places
+		place = placeAfter(all, position, own.Name)
+	}
+	wasPending = wasPending && !slices.ContainsFunc(all[:position], func(other *item) bool { return other.hasCompleted(own.Name) })
 	recorded := causeAmong(all, own.Name, origin)
 	for i, cause := range all[:position] {
 		if !cause.notifies(own.Name) {
 			continue
 		}
 		for _, m := range cause.notify {
-			if m.IsUpdate() || m.IsCondition() || it.notifies(m.Name) || placeAfter(all, i, m.Name) <= position {
+			comesLater := placeAfter(all, position, m.Name) > place && !hasChance(all[i:position], m.Name)
+			if m.IsUpdate() || m.IsCondition() || it.notifies(m.Name) || !comesLater {
 				continue
 			}
-			_, isOwed := h.handlers.origins[m.Name]
-			isOwed = isOwed && wasPending
-			switch {
-			case reboots(m): // it never runs early, so a missing marker was dropped on purpose
-				isOwed = isOwed || cause.result.Changed
-			case wasPending && i == recorded && !it.handled: // it may have run early, in a run that has failed too
-				isOwed = isOwed || slices.ContainsFunc(all[:i], func(place *item) bool { return place.mayRunHandler(m.Name) })
-			}
-			if isOwed {
+			_, handlerWasPending := h.handlers.origins[m.Name]
+			bothWerePending := wasPending && handlerWasPending
+			// A run in between may have done the handler, and failed before the work. A reboot is never repeated on a guess.
+			mayHaveRunEarly := wasPending && i == recorded && !it.handled && !reboots(m) && hasChance(all[:i], m.Name)
+			// [item.mayHaveStartedEarly] covers neither a flush in YAML, nor the reboot after a crash.
+			mayPassForDone := it.when == nil && cause.result.Changed && goesByTime(m.Action) && (isFlushedInYAML || reboots(m))
+			if bothWerePending || mayHaveRunEarly || mayPassForDone {
 				m.Origin = cause.originOf(m)
 				it.notify = append(it.notify, m)
 				it.renews = append(it.renews, m.Name)
 			}
 		}
 	}
+}
+
+// keepRenewals adds the handlers that the steps of a call have renewed to the forecast that follows it.
+func (d *driver) keepRenewals(after *markerForecast) {
+	for _, handler := range d.flow.call().Handlers {
+		if d.host.handlers.renewed[handler.File()] && d.host.markers.pending[handler.Name] {
+			set(&after.pending, handler.Name, true)
+		}
+	}
+}
+
+// isBuiltIn reports whether the item is from one of hrun's recipes, which order their handlers themselves.
+func (it *item) isBuiltIn() bool {
+	return it.ofFlow == nil && it.call() == nil && it.step.Caller.InHrun()
 }
 
 // workMarker returns the marker that makes the item due, if that is a task with IfChanged or a handler's script.
@@ -68,13 +85,9 @@ func (it *item) hasCompleted(handler string) bool {
 	return it.isPlaceOf(handler) && it.result.Changed && it.workAhead == noWork
 }
 
-// mayRunHandler also counts any task in YAML, since that may flush the handlers.
-func (it *item) mayRunHandler(name string) bool {
-	if it.handles(name) {
-		return true
-	}
-	c := it.call()
-	return c != nil && slices.ContainsFunc(c.Handlers, func(d program.Declared) bool { return d.Name == name })
+// hasChance reports whether one of the items would run a handler that is due.
+func hasChance(items []*item, handler string) bool {
+	return slices.ContainsFunc(items, func(it *item) bool { return it.flushed || it.isPlaceOf(handler) && !it.lazy })
 }
 
 // hasRebooted reports whether the host has booted since the run has first listed its markers.

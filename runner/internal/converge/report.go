@@ -128,6 +128,9 @@ func (p plan) report(r report.Result) {
 	p.countAsOK(&e)
 	explain(h, &e)
 	if it.held != nil {
+		if len(it.renews) > 0 && (r == report.Changed || r == report.Planned) { // the flow does not know of those
+			it.noteNotified()
+		}
 		p.hold(e)
 		return
 	}

@@ -86,6 +86,7 @@ type item struct {
 	verdict
 	enteredRescue bool // the body of its block has failed
 	restored      bool // it has its verdict from an earlier worker
+	flushed       bool // it is a call, and has reached a flush of the handlers
 	created       bool // its change has made something that did not exist
 }
 
