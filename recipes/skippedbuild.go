@@ -3,6 +3,7 @@ package recipes
 import (
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/config/roster"
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
@@ -38,14 +39,19 @@ func (p *Play) warnOfSkippedBuilds(builds []*Stage) {
 	}
 }
 
-// warnOfLimitedBuilds is like [Play.warnOfSkippedBuilds], for the stages that the limit leaves out.
+// warnOfLimitedBuilds is like [Play.warnOfSkippedBuilds], for the stages that the limit leaves out. The run names
+// those anyway, so this is only needed to make a strict one fail.
 func (p *Play) warnOfLimitedBuilds() {
+	if p.Inventory == nil {
+		return
+	}
 	isSelected := func(h *Host) bool { return program.BuildOf(p.ctx).Selects(h.Name) }
 	runs := func(s *Stage) bool { return slices.ContainsFunc(s.Hosts, isSelected) }
 	isUsersChange := func(w Work) bool { return !w.caller.InHrun() && isTask(w) && mayChange(w.Task) }
 	for i, s := range p.Stages {
 		isSkipped := s.worksOnControlNode() && !runs(s) && slices.ContainsFunc(s.Hosts[0].Work, isUsersChange)
-		if isSkipped && slices.ContainsFunc(p.Stages[i:], runs) && p.mayReadLocalFiles() {
+		mayBeOld := isSkipped && slices.ContainsFunc(p.Stages[i:], runs) && p.mayReadLocalFiles()
+		if mayBeOld && warning.Refused(warning.LocalFile, roster.Hosts(p.Inventory)...) {
 			p.Warn("%s", warning.LocalFile.Labelf("if stage %s makes files, later stages send the old ones; to run it, add %s to the limit", s.Name, s.Hosts[0].Name))
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/distributed"
 	"github.com/hrun-dev/hrun/runner/internal/distributed/journal"
 	"github.com/hrun-dev/hrun/runner/internal/engine"
+	"github.com/hrun-dev/hrun/runner/internal/event"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -34,6 +35,10 @@ func (j *Job) distribute(ctx context.Context, pass jobPass, review reviewed, out
 func (j *Job) describe(ctx context.Context, check bool, review reviewed) (req durable.Request, err error) {
 	if j.request.options.UndoOnLockout > 0 {
 		return req, errDistributedLockout
+	}
+	err = event.RefusalOf(j.play.Warnings, j.request.refuses) // a worker could only fail at the end
+	if err != nil {
+		return req, err
 	}
 	req.Queues, err = distributed.Queues(j.play, j.Includes)
 	if err != nil {

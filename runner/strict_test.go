@@ -1,12 +1,14 @@
 package runner_test
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/program/durable/durabletest"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/tasks"
@@ -17,6 +19,7 @@ import (
 type doubt struct {
 	name    warning.Name
 	options runner.Options
+	strict  bool // only a strict run has this warning
 	sends   bool // the doubt only arises once the host has the file
 	build   func(a *artifact, p *recipes.Play) error
 }
@@ -35,7 +38,7 @@ func doubts() map[string]doubt {
 			return send(a, p, oldRelease)
 		}},
 		"a build outside the tags":  {name: warning.LocalFile, options: runner.Options{Filter: recipes.Filter{Tags: []string{"app"}}}, build: buildAndShip},
-		"a build outside the limit": {name: warning.LocalFile, options: runner.Options{Limit: "web"}, build: buildAndShip},
+		"a build outside the limit": {name: warning.LocalFile, options: runner.Options{Limit: "web"}, strict: true, build: buildAndShip},
 		"a doubt of the recipe's own": {name: warning.BuildState, build: func(a *artifact, p *recipes.Play) error {
 			p.Warn("%s", warning.BuildState.Label("the list has grown"))
 			return send(a, p, "text")
@@ -59,8 +62,8 @@ func TestStrictRecipesFailForADoubt(t *testing.T) {
 	t.Parallel()
 	for title, d := range doubts() {
 		for vars, want := range map[string]struct{ warns, fails bool }{
-			"":                          {warns: true},
-			"hrun_strict_recipes=false": {warns: true},
+			"":                          {warns: !d.strict},
+			"hrun_strict_recipes=false": {warns: !d.strict},
 			"hrun_strict_recipes=true":  {warns: true, fails: true},
 			"hrun_strict_recipes=true hrun_accept_warnings=" + string(d.name): {},
 		} {
@@ -91,6 +94,20 @@ func TestStrictCheckFailsForADoubtOfTheBuild(t *testing.T) {
 	_, err := client.Check(t.Context(), a)
 	if !strings.Contains(fmt.Sprint(err), "add control to the limit") {
 		t.Errorf("error: %v", err)
+	}
+}
+
+func TestStrictDistributedRunDoesNotStartWithADoubt(t *testing.T) {
+	t.Parallel()
+	a, client := doubts()["a doubt of the recipe's own"].start(t, "hrun_strict_recipes=true")
+	workers := &durabletest.Engine{Work: func(ctx context.Context, _ string) error {
+		_, err := client.Apply(ctx, a)
+		return err
+	}}
+	_, err := client.Apply(workers.Client(t.Context()), a)
+	workers.Wait()
+	if !strings.Contains(fmt.Sprint(err), "the warning build-state is an error") || !a.lacks("out/app") {
+		t.Errorf("the host lacks the file: %t; error: %v", a.lacks("out/app"), err)
 	}
 }
 

@@ -95,9 +95,7 @@ func run(ctx context.Context, play *recipes.Play, hosts Hosts, cfg converge.Conf
 	if err := events.Mask.Err(); err != nil {
 		return err
 	}
-	unreported := event.Emitter{Refused: events.Refused}
-	unreported.Warn(play.Warnings...)
-	refusal := unreported.Refusal()
+	refusal := event.RefusalOf(play.Warnings, events.Refused)
 	if refusal != nil {
 		return events.Mask.Error(refusal)
 	}

@@ -172,13 +172,9 @@ func (e Engine) Run(ctx context.Context, stages []*recipes.Stage) (report.Summar
 		warnings = append(warnings, p.Warnings...)
 	}
 	r.events.Warn(warnings...)
-	refusal := r.events.Refusal()
-	if refusal != nil {
-		return report.Summary{Check: e.Check}, refusal
-	}
 	r.fleet.NoteOrigins(stages)
 	r.stages(ctx, stages, nil)
-	return r.finish(ctx, stages, r.events.Refusal())
+	return r.finish(ctx, stages, nil)
 }
 
 // Resend reports an event of an earlier run, with a run's protection from the reporter.

@@ -16,3 +16,10 @@ func (e *doubtError) Error() string {
 func (e *doubtError) Hint() string {
 	return "if the recipe is right as it is, add " + string(e.name) + " to " + warning.Variable + " in all.vars"
 }
+
+// RefusalOf is like [Emitter.Refusal], for warnings that are not reported.
+func RefusalOf(warnings []string, refused func(warning.Name) bool) error {
+	unreported := Emitter{Refused: refused}
+	unreported.Warn(warnings...)
+	return unreported.Refusal()
+}
