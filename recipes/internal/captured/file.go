@@ -19,6 +19,7 @@ type File struct {
 	hostFields func() map[string]bool // the names of the package's fields that point to a host
 	links      func() links
 	generics   func() map[generic]bool // of the package
+	variables  func() map[string]bool  // likewise
 }
 
 // sibling is another file of the package.
@@ -35,7 +36,9 @@ func Parse(source []byte, siblings func() [][]byte) *File {
 		siblings = func() [][]byte { return nil }
 	}
 	siblings = sync.OnceValue(siblings)
-	f.generics = sync.OnceValue(func() map[generic]bool { return genericsIn(append([][]byte{source}, siblings()...)...) })
+	sources := func() [][]byte { return append([][]byte{source}, siblings()...) }
+	f.generics = sync.OnceValue(func() map[generic]bool { return genericsIn(sources()...) })
+	f.variables = sync.OnceValue(func() map[string]bool { return variablesIn(sources()...) })
 	f.syntax = f.parse(source)
 	f.bodies = sync.OnceValue(f.readBodies)
 	f.hostFields = sync.OnceValue(f.readHostFields)

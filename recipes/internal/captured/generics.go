@@ -2,6 +2,8 @@ package captured
 
 import (
 	"go/ast"
+	"go/parser"
+	"go/token"
 
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
@@ -30,7 +32,7 @@ func (f *File) dropTypeArguments(declaration ast.Decl) {
 	drop := func(e *ast.Expr, isCalled bool) {
 		function, arguments := splitIndex(*e)
 		_, isSelector := function.(*ast.SelectorExpr)
-		mayBeImported := isCalled && isSelector && mayBeType(arguments[0], declaration)
+		mayBeImported := isCalled && isSelector && f.mayBeType(arguments[0], declaration)
 		if mayBeImported || function != nil && f.generics()[generic{nameOf(function), isSelector}] {
 			*e = function
 		}
@@ -70,7 +72,7 @@ func splitIndex(e ast.Expr) (indexed ast.Expr, indexes []ast.Expr) {
 
 // mayBeType reports whether an index may be a type argument. If it is a constant instead, the call is taken
 // for that of a field, whose code is just as unknown.
-func mayBeType(index ast.Expr, declaration ast.Decl) bool {
+func (f *File) mayBeType(index ast.Expr, declaration ast.Decl) bool {
 	switch index.(type) {
 	case *ast.ArrayType, *ast.ChanType, *ast.FuncType, *ast.IndexListExpr, *ast.InterfaceType, *ast.MapType, *ast.StructType:
 		return true
@@ -80,5 +82,28 @@ func mayBeType(index ast.Expr, declaration ast.Decl) bool {
 	if isFunction && function.Type.TypeParams != nil && declaredIn(function.Type.TypeParams)[root] {
 		return true
 	}
-	return root != "" && !declaredIn(declaration)[root]
+	return root != "" && !declaredIn(declaration)[root] && !f.variables()[root]
+}
+
+// variablesIn returns the names of a package's variables.
+func variablesIn(sources ...[]byte) map[string]bool {
+	all := map[string]bool{}
+	for _, source := range sources {
+		syntax, err := parser.ParseFile(token.NewFileSet(), "", source, parser.SkipObjectResolution)
+		if err != nil {
+			continue
+		}
+		for _, declaration := range syntax.Decls {
+			group, isGroup := declaration.(*ast.GenDecl)
+			if !isGroup || group.Tok != token.VAR {
+				continue
+			}
+			for _, spec := range group.Specs {
+				for _, name := range spec.(*ast.ValueSpec).Names {
+					all[name.Name] = true
+				}
+			}
+		}
+	}
+	return all
 }

@@ -68,3 +68,15 @@ func TestIndexOfACalledElementIsKept(t *testing.T) {
 		}
 	}
 }
+
+func TestPackageVariableIsNoTypeArgument(t *testing.T) {
+	source := `package p
+func (r *R) Build(p *Play, h *Host) {
+	h.After(s, func(h *Host, x Result) error { version = x.Stdout; return nil })
+	h.Do(r.tasks[version]())
+}`
+	siblings := func() [][]byte { return [][]byte{[]byte("package p\nvar (\n\tversion string\n)\n")} }
+	if got := Parse([]byte(source), siblings).Functions()[3].LateField; got != "version" {
+		t.Errorf("the variable that is set too late is %q", got)
+	}
+}
