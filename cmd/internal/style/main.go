@@ -1,6 +1,6 @@
 // Command style checks rules that vet and staticcheck lack: the header of an if or a switch does
-// not hide an effect, a test neither skips silently nor depends on luck, and no hash gets text that
-// is quoted by Go's version of Unicode. It reads all Go files below the current directory.
+// not hide an effect, a test neither skips silently nor depends on luck, and no call that feeds a hash
+// has %q among its own arguments. It reads all Go files below the current directory.
 package main
 
 import (
