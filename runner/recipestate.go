@@ -28,9 +28,6 @@ type recipeState struct {
 
 func (s *recipeState) start(rs []recipes.Recipe) {
 	for _, r := range rs {
-		if named, ok := r.(recipes.Named); ok {
-			r = named.Recipe
-		}
 		s.recipes = append(s.recipes, r)
 	}
 	s.before = buildstate.SizesOf(s.recipes)

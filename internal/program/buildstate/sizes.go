@@ -1,6 +1,7 @@
 package buildstate
 
 import (
+	"fmt"
 	"maps"
 	"reflect"
 	"slices"
@@ -12,84 +13,115 @@ import (
 // the fields of a recipe are compared too, though they cannot show whether a task uses them.
 
 // Sizes has the lengths of the lists and texts, and the integers, in the fields of some recipes.
-type Sizes map[field]int64
+type Sizes map[field]size
 
 type field struct {
 	address uintptr
 	name    string
 }
 
+type size struct {
+	n     int64
+	value reflect.Value // the field itself
+}
+
 // SizesOf reads the fields that a build can change for the next. It only enters the types of a recipe's own
-// package, and no struct with a lock, since other goroutines may be using those.
+// package, and no map or struct with a lock, since other goroutines may be using those.
 func SizesOf(recipes []any) Sizes {
 	s := sizer{Sizes{}, map[uintptr]bool{}}
 	for _, r := range recipes {
-		if v := reflect.ValueOf(r); reflect.Indirect(v).IsValid() {
-			s.read(v, reflect.Indirect(v).Type().PkgPath())
-		}
+		s.read(reflect.ValueOf(r), "", wrappers)
 	}
 	return s.sizes
 }
+
+// wrappers is the package of the types that hold a recipe, such as the result of Bind.
+const wrappers = "github.com/hrun-dev/hrun/recipes"
 
 type sizer struct {
 	sizes    Sizes
 	followed map[uintptr]bool
 }
 
-func (s sizer) read(v reflect.Value, pkg string) {
+// read takes the value and the name of a field, and the package of its struct. A recipe itself has no name.
+func (s sizer) read(v reflect.Value, name, pkg string) {
 	if v.Kind() == reflect.Interface {
 		v = v.Elem()
 	}
-	if v.Kind() == reflect.Pointer && !v.IsNil() && !s.followed[v.Pointer()] {
+	isIndirect := v.Kind() == reflect.Pointer && !v.IsNil() && !s.followed[v.Pointer()]
+	if isIndirect {
 		s.followed[v.Pointer()] = true
 		v = v.Elem()
 	}
-	if v.Kind() != reflect.Struct || v.Type().PkgPath() != pkg || secret.HasLock(v.Type()) {
-		return
-	}
-	for f, value := range v.Fields() {
-		isList := value.Kind() == reflect.Slice || value.Kind() == reflect.String
-		switch {
-		case isList && value.CanAddr():
-			s.sizes[field{value.UnsafeAddr(), f.Name}] = int64(value.Len())
-		case value.CanInt() && value.CanAddr():
-			s.sizes[field{value.UnsafeAddr(), f.Name}] = value.Int()
-		case value.CanUint() && value.CanAddr():
-			s.sizes[field{value.UnsafeAddr(), f.Name}] = int64(value.Uint())
-		default:
-			s.read(value, pkg)
+	switch {
+	case v.Kind() == reflect.Struct:
+		own := v.Type().PkgPath()
+		if (own == pkg || pkg == wrappers) && !secret.HasLock(v.Type()) {
+			for f, value := range v.Fields() {
+				s.read(value, f.Name, own)
+			}
 		}
+	case !v.CanAddr() || name == "":
+	case isList(v):
+		s.sizes[field{v.UnsafeAddr(), name}] = size{int64(v.Len()), v}
+	case isIndirect: // a number may be the program's own counter of the builds
+	case v.CanInt():
+		s.sizes[field{v.UnsafeAddr(), name}] = size{v.Int(), v}
+	case v.CanUint():
+		s.sizes[field{v.UnsafeAddr(), name}] = size{int64(v.Uint()), v}
 	}
 }
+
+func isList(v reflect.Value) bool { return v.Kind() == reflect.Slice || v.Kind() == reflect.String }
 
 // Growing returns the names of the fields that two builds have each increased by the same amount, sorted.
 func Growing(before, between, after Sizes) []string {
 	names := map[string]bool{}
 	for f, size := range between {
 		was, existed := before[f]
-		if step := size - was; existed && step > 0 && after[f] == size+step {
+		if step := size.n - was.n; existed && step > 0 && after[f].n == size.n+step {
 			names[f.name] = true
 		}
 	}
 	return slices.Sorted(maps.Keys(names))
 }
 
-// Growth is what some builds have added to each field. Unlike for [Growing], other code may run between them.
-type Growth map[field]int64
+// Growth is what the latest build that has increased a field has added. Unlike for [Growing], other code may run
+// between the builds.
+type Growth map[field]addition
 
-// Add notes another build, and returns the sorted names of the fields that it has increased as much as an earlier one.
-func (g Growth) Add(before, after Sizes) (repeated []string) {
+type addition struct {
+	from, step int64
+	input      int
+}
+
+// Add notes another build, and returns the sorted names of the fields in which it has repeated an earlier addition.
+// Builds with the same facts and results have the same input.
+func (g Growth) Add(before, after Sizes, input int) (repeated []string) {
 	for f, size := range after {
 		was, existed := before[f]
-		step := size - was
-		if !existed || step <= 0 {
+		now := addition{from: was.n, step: size.n - was.n, input: input}
+		if !existed || now.step <= 0 {
 			continue
 		}
-		if g[f] == step {
+		earlier, hasGrown := g[f]
+		if hasGrown && now.repeats(earlier, size.value) {
 			repeated = append(repeated, f.name)
 		}
-		g[f] = step
+		g[f] = now
 	}
 	slices.Sort(repeated)
 	return repeated
+}
+
+// repeats needs more items from a build with more results, since a recipe that resets the field may add an equal one for each.
+func (a addition) repeats(earlier addition, field reflect.Value) bool {
+	if a.input == earlier.input {
+		return a.step == earlier.step
+	}
+	if !isList(field) || a.step <= earlier.step || a.from < earlier.from+earlier.step {
+		return false
+	}
+	items := func(from int64) string { return fmt.Sprint(field.Slice(int(from), int(from+earlier.step))) }
+	return items(a.from) == items(earlier.from)
 }

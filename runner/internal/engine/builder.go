@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/buildstate"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
@@ -48,7 +49,7 @@ type builder struct {
 	setters   setters
 	collected collected
 	saved     savedValues
-	growing   growingFields
+	growth    buildstate.Growth // see growingfields.go
 
 	// See localfiles.go.
 	outdated        bool // the stages that were left have been withdrawn
@@ -89,6 +90,7 @@ func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *build
 	b.writeBacks.found = map[string]localWrite{}
 	b.restores = newRestores()
 	b.readFiles = readFiles{}
+	b.growth = buildstate.Growth{}
 	b.observed.files = map[string]*heldFile{}
 	b.oldUses = newOldUses()
 	b.retries = newRetries()

@@ -11,13 +11,8 @@ import (
 
 // A job compares its first two builds, which never reach the code after Play.Result. That code may append to a field.
 //
-// Invariant: the run warns if two builds with the same results add the same amount to a field.
-
-// growingFields is what the builds with the latest results have added.
-type growingFields struct {
-	facts  int // how many they have had
-	growth buildstate.Growth
-}
+// Invariant: the run warns if a build adds to a field what an earlier one with results has added. The field stays as it
+// is, since the recipe may depend on that, as for a limit on its attempts.
 
 // watchFields runs a whole build.
 func (b *builder) watchFields(build func()) {
@@ -25,13 +20,9 @@ func (b *builder) watchFields(build func()) {
 		build()
 		return
 	}
-	g := &b.growing
-	if n := b.countFacts(); n != g.facts || g.growth == nil {
-		*g = growingFields{facts: n, growth: buildstate.Growth{}}
-	}
 	before := sizesOf(b.last)
 	build()
-	repeated := g.growth.Add(before, sizesOf(b.last))
+	repeated := b.growth.Add(before, sizesOf(b.last), b.countFacts())
 	if len(repeated) > 0 {
 		b.run.events.Warn(warning.BuildState.Labelf("each call of Build after Play.Result adds to the recipe's field %s, so it may have a value several times; %s",
 			strings.Join(repeated, " and "), buildstate.Hint))
@@ -39,14 +30,7 @@ func (b *builder) watchFields(build func()) {
 }
 
 func sizesOf(play *recipes.Play) buildstate.Sizes {
-	var all []any
-	for _, r := range program.OutlineOf(play.Context()).Recipes {
-		if named, is := r.(recipes.Named); is {
-			r = named.Recipe
-		}
-		all = append(all, r)
-	}
-	return buildstate.SizesOf(all)
+	return buildstate.SizesOf(program.OutlineOf(play.Context()).Recipes)
 }
 
 func (b *builder) countFacts() (n int) {
