@@ -247,23 +247,39 @@ func TestRebootBeforeAScriptDoesNotCountAfterACrash(t *testing.T) {
 	}
 }
 
+// countBoots applies a recipe, and boots the machine whenever it goes down.
+func (m *machine) countBoots(site recipe) (boots int, err error) {
+	options := m.options(&record{}, func(e report.Event) {
+		if says("going down")(e) {
+			boots++
+			m.boot(fmt.Sprint("boot-", boots), 0)
+		}
+	})
+	_, err = m.apply(m.t.Context(), options, site)
+	return boots, err
+}
+
 func TestRebootThatHasRunIsNotRenewed(t *testing.T) {
 	t.Parallel()
-	for _, by := range []string{"a flush in YAML", "a flush in After", "a task"} {
+	for _, by := range []string{"a flush in YAML", "the first of two flushes in a call", "a flush in After", "a task"} {
 		t.Run(by, func(t *testing.T) {
 			t.Parallel()
 			m := newMachine(t)
+			m.write("a", "tasks.yml", "- meta: flush_handlers\n- {command: 'true', notify: generate}\n- meta: flush_handlers\n")
 			role := asRole(func(h *recipes.Host) {
 				generate := h.Handler("generate", action{Name: "generate", Log: m.path("a", "log")})
 				reboot := h.Handler("reboot", bootedInto{m, "", time.Minute})
 				upgrade := func(h *recipes.Host, _ recipes.Result) error {
 					kernel := h.Task(m.word("a", "kernel", "1")).Notify(reboot)
+					if by != "a task" {
+						kernel.Notify(generate)
+					}
 					switch by {
 					case "a flush in YAML":
-						kernel.Notify(generate)
 						playbook.Task(h, "meta: flush_handlers")
+					case "the first of two flushes in a call":
+						playbook.Task(h, "import_tasks: "+m.path("a", "tasks.yml"))
 					case "a flush in After":
-						kernel.Notify(generate)
 						h.Flush()
 					default:
 						h.Do(bootedInto{m, "boot-1", time.Minute})
@@ -278,14 +294,49 @@ func TestRebootThatHasRunIsNotRenewed(t *testing.T) {
 					h.AddError(upgrade(h, recipes.Result{}))
 				}
 			})
-			boots := 0
-			options := m.options(&record{}, func(e report.Event) {
-				if says("going down")(e) {
-					boots++
-					m.boot(fmt.Sprint("boot-", boots), 0)
+			boots, err := m.countBoots(func(p *recipes.Play) error { return p.On("all", role) })
+			if err != nil || boots != 1 {
+				t.Errorf("%d reboots; error: %v", boots, err)
+			}
+		})
+	}
+}
+
+// The script fails in the first run. The only task that notifies both handlers at their last place is in sync.
+func TestTaskInSyncRenewsNoReboot(t *testing.T) {
+	t.Parallel()
+	for _, first := range []string{"an earlier stage", "a flush in YAML", "a flush in Go"} {
+		t.Run(first, func(t *testing.T) {
+			t.Parallel()
+			m := newMachine(t)
+			m.write("a", "grub", "1\n")
+			rebootOf := func(h *recipes.Host) *recipes.Handler { return h.Handler("reboot", bootedInto{m, "", time.Minute}) }
+			site := recipe(func(p *recipes.Play) error {
+				if first == "an earlier stage" {
+					p.Stage("base", p.Inventory.Hosts(), asRole(func(h *recipes.Host) { h.DoThen(m.word("a", "grub", "1"), rebootOf(h)) }))
 				}
+				return p.On("all", asRole(func(h *recipes.Host) {
+					generate := h.Handler("generate", action{Name: "generate", Log: m.path("a", "log"), Unless: m.path("a", "broken")})
+					kernel := h.Task(m.word("a", "kernel", "1")).Notify(rebootOf(h))
+					switch first {
+					case "a flush in YAML":
+						kernel.Notify(generate)
+						playbook.Task(h, "meta: flush_handlers")
+					case "a flush in Go":
+						kernel.Notify(generate)
+						h.Flush()
+					}
+					h.DoThen(m.word("a", "grub", "1"), generate, rebootOf(h))
+					h.DoThen(m.word("a", "menu", "1"), generate)
+				}))
 			})
-			_, err := m.apply(t.Context(), options, func(p *recipes.Play) error { return p.On("all", role) })
+			m.write("a", "broken", "")
+			boots, err := m.countBoots(site)
+			if err == nil || boots != 0 {
+				t.Fatalf("the first run has %d reboots; error: %v", boots, err)
+			}
+			m.remove("a", "broken")
+			boots, err = m.countBoots(site)
 			if err != nil || boots != 1 {
 				t.Errorf("%d reboots; error: %v", boots, err)
 			}

@@ -19,6 +19,9 @@ import (
 
 // trackMarkers accounts for what a result means for the markers on the host.
 func (it *item) trackMarkers(r report.Result) {
+	if m := it.marker(); m != nil && it.ofFlow != nil && it.result.Changed {
+		set(&it.owner.handlers.completed, m.Name, true)
+	}
 	it.trackOwnMarker(r)
 	it.trackNotified(r)
 }
@@ -139,6 +142,9 @@ func (d *driver) noteMarks(pending bool, records []program.Record) {
 	}
 	for _, r := range records {
 		d.host.noteMark(r.Name, pending)
+		if !pending {
+			set(&d.host.handlers.completed, r.Name, true)
+		}
 	}
 }
 

@@ -41,6 +41,7 @@ type pendingHandlers struct {
 	removed   map[string]bool             // markers that [pendingHandlers.removalAfter] has removed
 
 	origins   map[string]program.Origin // of the markers of earlier runs, by name, even once they are rewritten or removed
+	completed map[string]bool           // the names of those whose work a flow has done or planned
 	firstBoot string                    // the boot ID at the first listing
 
 	repeated []hostrecord.Repeat // see [plan.trackRepeats]

@@ -28,7 +28,8 @@ func (it *item) renewHandlers() {
 	if isFlushedInYAML { // that goes through the handlers in the order of their next places
 		place = placeAfter(all, position, own.Name)
 	}
-	wasPending = wasPending && !slices.ContainsFunc(all[:position], func(other *item) bool { return other.hasCompleted(own.Name) })
+	hasEarlierPlace := slices.ContainsFunc(all[:position], func(other *item) bool { return other.removesMarkerOf(own.Name) })
+	wasPending = wasPending && !hasEarlierPlace && !h.handlers.completed[own.Name]
 	recorded := causeAmong(all, own.Name, origin)
 	for i, cause := range all[:position] {
 		if !cause.notifies(own.Name) {
@@ -39,19 +40,31 @@ func (it *item) renewHandlers() {
 			if m.IsUpdate() || m.IsCondition() || it.notifies(m.Name) || !comesLater {
 				continue
 			}
-			_, handlerWasPending := h.handlers.origins[m.Name]
-			bothWerePending := wasPending && handlerWasPending
-			// A run in between may have done the handler, and failed before the work. A reboot is never repeated on a guess.
+			// A marker only names the first of its causes. Another may have changed too, but a reboot is not repeated on that guess.
+			handlerOrigin, handlerWasPending := h.handlers.origins[m.Name]
+			mayHaveChanged := !reboots(m) || i == recorded || i == causeAmong(all, m.Name, handlerOrigin)
+			bothWerePending := wasPending && handlerWasPending && mayHaveChanged
+			// A run in between may have done the handler, and failed before the work.
 			mayHaveRunEarly := wasPending && i == recorded && !it.handled && !reboots(m) && hasChance(all[:i], m.Name)
-			// [item.mayHaveStartedEarly] covers neither a flush in YAML, nor the reboot after a crash.
-			mayPassForDone := it.when == nil && cause.result.Changed && goesByTime(m.Action) && (isFlushedInYAML || reboots(m))
-			if bothWerePending || mayHaveRunEarly || mayPassForDone {
+			if bothWerePending || mayHaveRunEarly || cause.result.Changed && it.followsUnseenStart(m) {
 				m.Origin = cause.originOf(m)
 				it.notify = append(it.notify, m)
 				it.renews = append(it.renews, m.Name)
 			}
 		}
 	}
+}
+
+// followsUnseenStart reports whether the item is a script of this run, and a start before it could pass for a handler.
+// [item.mayHaveStartedEarly] prevents that elsewhere, but not at a flush in YAML, or for a reboot after a crash.
+func (it *item) followsUnseenStart(m program.Marker) bool {
+	if it.when != nil || !goesByTime(m.Action) {
+		return false
+	}
+	if it.ofFlow != nil { // the same call may have run the handler already
+		return len(it.host.handlers.accounts[m.File()]) > 0
+	}
+	return reboots(m)
 }
 
 // keepRenewals adds the handlers that the steps of a call have renewed to the forecast that follows it.
@@ -80,9 +93,9 @@ func (it *item) workMarker() *program.Marker {
 	return m
 }
 
-// hasCompleted reports whether the item has run a handler, and removed its marker.
-func (it *item) hasCompleted(handler string) bool {
-	return it.isPlaceOf(handler) && it.result.Changed && it.workAhead == noWork
+// removesMarkerOf reports whether the item is a place that removes a handler's marker, even if it has yet to run.
+func (it *item) removesMarkerOf(handler string) bool {
+	return it.handles(handler) && !it.lazy && !it.waitsForCause() && !it.keepsMarker()
 }
 
 // hasChance reports whether one of the items would run a handler that is due.
