@@ -50,6 +50,12 @@ func walk(p Part, followed map[pointer]bool, visit func(Part) bool) {
 			walk(Part{Value: v.Index(i), Name: p.Name}, followed, visit)
 		}
 	case reflect.Map:
+		at := pointer{v.Pointer(), v.Type()}
+		if followed[at] { // it contains itself
+			return
+		}
+		followed[at] = true
+		defer delete(followed, at)
 		for i := v.MapRange(); i.Next(); {
 			walk(Part{Value: i.Key(), Name: p.Name, Key: true}, followed, visit)
 			walk(Part{Value: i.Value(), Name: p.Name}, followed, visit)
