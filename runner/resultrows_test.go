@@ -37,7 +37,7 @@ func (r rowReport) Build(p *recipes.Play) error {
 
 func TestRowsThatSeveralResultsRepeatGetAWarning(t *testing.T) {
 	t.Parallel()
-	for _, words := range []string{"a b", "waiting waiting ready"} {
+	for _, words := range []string{"a b", "ok ok", "waiting waiting ready"} {
 		for _, resets := range []bool{false, true} {
 			for _, bound := range []bool{false, true} {
 				r := rowReport{Words: strings.Fields(words), Resets: resets, Rows: new([]string)}

@@ -1,7 +1,6 @@
 package buildstate
 
 import (
-	"fmt"
 	"maps"
 	"reflect"
 	"slices"
@@ -13,16 +12,12 @@ import (
 // the fields of a recipe are compared too, though they cannot show whether a task uses them.
 
 // Sizes has the lengths of the lists and texts, and the integers, in the fields of some recipes.
-type Sizes map[field]size
+type Sizes map[field]int64
 
 type field struct {
 	address uintptr
 	name    string
-}
-
-type size struct {
-	n     int64
-	value reflect.Value // the field itself
+	isList  bool // or a text
 }
 
 // SizesOf reads the fields that a build can change for the next. It only enters the types of a recipe's own
@@ -62,66 +57,58 @@ func (s sizer) read(v reflect.Value, name, pkg string) {
 			}
 		}
 	case !v.CanAddr() || name == "":
-	case isList(v):
-		s.sizes[field{v.UnsafeAddr(), name}] = size{int64(v.Len()), v}
+	case v.Kind() == reflect.Slice || v.Kind() == reflect.String:
+		s.sizes[field{v.UnsafeAddr(), name, true}] = int64(v.Len())
 	case isIndirect: // a number may be the program's own counter of the builds
 	case v.CanInt():
-		s.sizes[field{v.UnsafeAddr(), name}] = size{v.Int(), v}
+		s.sizes[field{v.UnsafeAddr(), name, false}] = v.Int()
 	case v.CanUint():
-		s.sizes[field{v.UnsafeAddr(), name}] = size{int64(v.Uint()), v}
+		s.sizes[field{v.UnsafeAddr(), name, false}] = int64(v.Uint())
 	}
 }
-
-func isList(v reflect.Value) bool { return v.Kind() == reflect.Slice || v.Kind() == reflect.String }
 
 // Growing returns the names of the fields that two builds have each increased by the same amount, sorted.
 func Growing(before, between, after Sizes) []string {
 	names := map[string]bool{}
 	for f, size := range between {
 		was, existed := before[f]
-		if step := size.n - was.n; existed && step > 0 && after[f].n == size.n+step {
+		if step := size - was; existed && step > 0 && after[f] == size+step {
 			names[f.name] = true
 		}
 	}
 	return slices.Sorted(maps.Keys(names))
 }
 
-// Growth is what the latest build that has increased a field has added. Unlike for [Growing], other code may run
-// between the builds.
+// Growth is what the builds have added to each field. Unlike for [Growing], other code may run between them.
 type Growth map[field]addition
 
+// addition is the latest one to a field.
 type addition struct {
-	from, step int64
-	input      int
+	step    int64
+	input   int
+	doubted bool // it has grown with two inputs
 }
 
-// Add notes another build, and returns the sorted names of the fields in which it has repeated an earlier addition.
-// Builds with the same facts and results have the same input.
-func (g Growth) Add(before, after Sizes, input int) (repeated []string) {
+// Add notes another build. Builds with the same facts and results have the same input. It returns the sorted names
+// of the fields that the build has increased as much as an earlier one with that input.
+//
+// A list that grows with a new input may have been reset, and filled from more results. The first time that happens,
+// Add asks for another build, since only that can tell.
+func (g Growth) Add(before, after Sizes, input int) (repeated []string, buildAgain bool) {
 	for f, size := range after {
 		was, existed := before[f]
-		now := addition{from: was.n, step: size.n - was.n, input: input}
-		if !existed || now.step <= 0 {
+		step := size - was
+		if !existed || step <= 0 {
 			continue
 		}
 		earlier, hasGrown := g[f]
-		if hasGrown && now.repeats(earlier, size.value) {
+		if hasGrown && earlier.input == input && earlier.step == step {
 			repeated = append(repeated, f.name)
 		}
-		g[f] = now
+		inDoubt := hasGrown && earlier.input != input && f.isList
+		buildAgain = buildAgain || inDoubt && !earlier.doubted
+		g[f] = addition{step: step, input: input, doubted: earlier.doubted || inDoubt}
 	}
 	slices.Sort(repeated)
-	return repeated
-}
-
-// repeats needs more items from a build with more results, since a recipe that resets the field may add an equal one for each.
-func (a addition) repeats(earlier addition, field reflect.Value) bool {
-	if a.input == earlier.input {
-		return a.step == earlier.step
-	}
-	if !isList(field) || a.step <= earlier.step || a.from < earlier.from+earlier.step {
-		return false
-	}
-	items := func(from int64) string { return fmt.Sprint(field.Slice(int(from), int(from+earlier.step))) }
-	return items(a.from) == items(earlier.from)
+	return repeated, buildAgain
 }

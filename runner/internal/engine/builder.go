@@ -100,8 +100,9 @@ func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *build
 
 func (b *builder) build(known recipes.Facts) (play *recipes.Play, err error) {
 	b.guarded(func() {
-		b.watchFields(func() {
+		b.watchFields(func() bool {
 			b.lookForCaches(func() { play, err = b.countReads(known) })
+			return err == nil
 		})
 	})
 	if err == nil {

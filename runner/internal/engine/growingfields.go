@@ -11,21 +11,24 @@ import (
 
 // A job compares its first two builds, which never reach the code after Play.Result. That code may append to a field.
 //
-// Invariant: the run warns if a build adds to a field what an earlier one with results has added. The field stays as it
+// Invariant: the run warns if two builds with the same results add the same amount to a field. The field stays as it
 // is, since the recipe may depend on that, as for a limit on its attempts.
 
-// watchFields runs a whole build.
-func (b *builder) watchFields(build func()) {
+// watchFields runs a whole build, and may repeat it.
+func (b *builder) watchFields(build func() (succeeded bool)) {
 	if !b.usesResults {
 		build()
 		return
 	}
 	before := sizesOf(b.last)
-	build()
-	repeated := b.growth.Add(before, sizesOf(b.last), b.countFacts())
+	succeeded := build()
+	repeated, buildAgain := b.growth.Add(before, sizesOf(b.last), b.countFacts())
 	if len(repeated) > 0 {
 		b.run.events.Warn(warning.BuildState.Labelf("each call of Build after Play.Result adds to the recipe's field %s, so it may have a value several times; %s",
 			strings.Join(repeated, " and "), buildstate.Hint))
+	}
+	if buildAgain && succeeded {
+		b.watchFields(build)
 	}
 }
 
