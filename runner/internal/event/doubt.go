@@ -12,11 +12,6 @@ func (e *doubtError) Error() string {
 	return "the warning " + string(e.name) + " is an error with " + warning.StrictVariable + ": " + e.text
 }
 
-// Hint says how to go on.
-func (e *doubtError) Hint() string {
-	return "if the recipe is right as it is, add " + string(e.name) + " to " + warning.Variable + " in all.vars"
-}
-
 // RefusalOf is like [Emitter.Refusal], for warnings that are not reported.
 func RefusalOf(warnings []string, refused func(warning.Name) bool) error {
 	unreported := Emitter{Refused: refused}
