@@ -96,7 +96,7 @@ func testRestarts(t *testing.T, at site) {
 	if err := u.undo("second", "apply"); err != nil {
 		t.Error(err)
 	}
-	if got := at.each("cat /run/toyjob.read 2>/dev/null; true"); got != "a: newer\n" {
+	if got := at.each("cat /run/toyjob.read 2>/dev/null; true"); got != "a: good\n" {
 		t.Errorf("the unit has read %q\n%s", got, strings.Join(u.log, "\n"))
 	}
 }
@@ -130,7 +130,7 @@ func testUnfinishedUndo(t *testing.T, at site) {
 	at.each("rm -r /run/toyjob.read")
 	_, err = u.run("next", readerConfig("newer\n"), (*runner.Job).Apply)
 	must(t, err)
-	if got := at.each("cat /run/toyjob.read 2>/dev/null; ls /var/lib/hrun/owed 2>/dev/null | grep ^to-; true"); got != "a: good\n" {
+	if got := at.each("cat /run/toyjob.read 2>/dev/null; ls /var/lib/hrun/owed 2>/dev/null | grep ^to-; true"); got != "a: newer\n" {
 		t.Errorf("the unit's file and the markers: %q\n%s", got, strings.Join(u.log, "\n"))
 	}
 }
