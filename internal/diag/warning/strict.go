@@ -5,8 +5,8 @@ import "slices"
 // StrictVariable turns the warnings of [Doubts] into errors.
 const StrictVariable = "hrun_strict_recipes"
 
-// Doubts returns the warnings that hosts may get other values than a recipe's code means. Some correct recipes
-// cause them too, so they are only errors on request.
+// Doubts returns the names of the warnings that say a recipe may send an old or a wrong value. Some correct
+// recipes cause them too, so they are only errors on request.
 func Doubts() []Name {
 	return []Name{AfterVariable, BuildState, LocalFile, OverwrittenField, VaryingTask}
 }

@@ -51,7 +51,8 @@ func (s sizer) read(v reflect.Value, name, pkg string) {
 	switch {
 	case v.Kind() == reflect.Struct:
 		own := v.Type().PkgPath()
-		if (own == pkg || pkg == wrappers) && !secret.HasLock(v.Type()) {
+		isPartOfRecipe := own == pkg || pkg == wrappers
+		if isPartOfRecipe && !secret.HasLock(v.Type()) {
 			for f, value := range v.Fields() {
 				s.read(value, f.Name, own)
 			}

@@ -36,7 +36,7 @@ func (it *item) renewHandlers() {
 			continue
 		}
 		for _, m := range cause.notify {
-			comesLater := placeAfter(all, position, m.Name) > place && !hasChance(all[i:position], m.Name)
+			comesLater := placeAfter(all, position, m.Name) > place && !wouldRunHandler(all[i:position], m.Name)
 			if m.IsUpdate() || m.IsCondition() || it.notifies(m.Name) || !comesLater {
 				continue
 			}
@@ -45,8 +45,9 @@ func (it *item) renewHandlers() {
 			mayHaveChanged := !reboots(m) || i == recorded || i == causeAmong(all, m.Name, handlerOrigin)
 			bothWerePending := wasPending && handlerWasPending && mayHaveChanged
 			// A run in between may have done the handler, and failed before the work.
-			mayHaveRunEarly := wasPending && i == recorded && !it.handled && !reboots(m) && hasChance(all[:i], m.Name)
-			if bothWerePending || mayHaveRunEarly || cause.result.Changed && it.followsUnseenStart(m) {
+			mayHaveRunEarly := wasPending && i == recorded && !it.handled && !reboots(m) && wouldRunHandler(all[:i], m.Name)
+			mayHaveStarted := cause.result.Changed && it.invalidatesEarlierStart(m)
+			if bothWerePending || mayHaveRunEarly || mayHaveStarted {
 				m.Origin = cause.originOf(m)
 				it.notify = append(it.notify, m)
 				it.renews = append(it.renews, m.Name)
@@ -55,9 +56,10 @@ func (it *item) renewHandlers() {
 	}
 }
 
-// followsUnseenStart reports whether the item is a script of this run, and a start before it could pass for a handler.
-// [item.mayHaveStartedEarly] prevents that elsewhere, but not at a flush in YAML, or for a reboot after a crash.
-func (it *item) followsUnseenStart(m program.Marker) bool {
+// invalidatesEarlierStart reports whether the item is a handler's script that has to refresh the timestamp of another
+// handler's marker. Otherwise a restart or a reboot from before the script would satisfy that handler.
+// [item.mayHaveStartedEarly] covers the other cases, but not a flush in YAML, or a reboot after a crash.
+func (it *item) invalidatesEarlierStart(m program.Marker) bool {
 	if it.when != nil || !goesByTime(m.Action) {
 		return false
 	}
@@ -98,8 +100,8 @@ func (it *item) removesMarkerOf(handler string) bool {
 	return it.handles(handler) && !it.lazy && !it.waitsForCause() && !it.keepsMarker()
 }
 
-// hasChance reports whether one of the items would run a handler that is due.
-func hasChance(items []*item, handler string) bool {
+// wouldRunHandler reports whether one of the items would run a handler that is due.
+func wouldRunHandler(items []*item, handler string) bool {
 	return slices.ContainsFunc(items, func(it *item) bool { return it.flushed || it.isPlaceOf(handler) && !it.lazy })
 }
 
