@@ -15,6 +15,9 @@ type doubt struct {
 	// routine means that it also arises if nothing has changed in the project, as when a task is skipped whose
 	// paths are not known. Only a run that prunes names such a resource.
 	routine bool
+
+	// blanket means that it would apply to any path, since some of the user's code may manage it.
+	blanket bool
 }
 
 const claimedByOthers = "another project, playbook, inventory or host name still claims it"
@@ -66,9 +69,9 @@ func (d *Description) doubtOfTask(c claim) doubt {
 	case !slices.Contains(c.variants, d.Variant):
 		return doubt{reason: "it is from a run with other extra variables or facts"}
 	case d.undeclared != "" && isPath(c.Resource):
-		return doubt{reason: d.undeclared + " does not declare its Effects, and so may manage it"}
+		return doubt{reason: d.undeclared + " does not declare its Effects, and so may manage it", blanket: true}
 	case d.Function != "" && isPath(c.Resource):
-		return doubt{reason: printable.Text(d.Function) + " may manage it for another result"}
+		return doubt{reason: printable.Text(d.Function) + " may manage it for another result", blanket: true}
 	}
 	return doubt{}
 }

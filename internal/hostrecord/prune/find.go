@@ -22,6 +22,8 @@ type Leftover struct {
 	Pickable bool     // it is Kept, but hrun has created it, so a pick is worth suggesting
 	Picks    []string // those of the [Selection] that cover it
 
+	Undecided bool // it is Kept because hrun cannot tell which paths some of the user's code manages
+
 	ClaimedIn []string // the paths of the files in which other owners claim it, if it is dropped or picked
 
 	Selected bool    // the run is to remove it

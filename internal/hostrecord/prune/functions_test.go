@@ -221,3 +221,37 @@ func TestClaimsWithBranches(t *testing.T) {
 	l.recipe = recipe(func(h *recipes.Host) { h.Do(l.content("kept"), l.content("late")) })
 	l.expect("pruned", l.pruned(), "dropped")
 }
+
+// A job that checks with --prune must not take such a host for one without leftovers.
+func TestCheckThatPrunesIsIncompleteIfAFunctionKeepsALeftover(t *testing.T) {
+	l := newLab(t)
+	site := func(names ...string) recipes.Recipe {
+		return recipe(func(h *recipes.Host) {
+			for _, name := range names {
+				h.Do(l.content(name))
+			}
+			onPrimary(h, func(*recipes.Host) {})
+		})
+	}
+	expectUnchecked := func(what string, want int, change ...func(*settings)) {
+		t.Helper()
+		got := 0
+		for _, host := range l.check(change...).Hosts {
+			got += host.Unchecked
+		}
+		if got != want {
+			t.Errorf("%s: %d tasks are unchecked, want %d", what, got, want)
+		}
+	}
+	l.recipe = site("alice", "bob")
+	l.apply()
+	expectUnchecked("without leftovers", 0, prunes)
+
+	l.recipe = site("alice")
+	expectUnchecked("with a leftover", 1, prunes)
+	expectUnchecked("without --prune", 0)
+	expectUnchecked("with a pick", 0, prunes, func(s *settings) { s.record.PrunePaths = []string{l.root + "/bob"} })
+
+	l.must(os.WriteFile(l.root+"/bob", []byte("edited"), 0o644))
+	expectUnchecked("with a file that stays anyway", 0, prunes)
+}

@@ -101,6 +101,7 @@ func (s *search) judge(paths []*candidate, others []other) (all []Leftover) {
 		how, picks := s.pickOf(c)
 		l := Leftover{Kind: kindOf(c.now.Type), Name: c.Path, Task: c.Task, Kept: c.kept.reason, Picks: picks, Removal: c.removal, ClaimedIn: c.filesToRelease(how)}
 		l.Pickable = l.Kept != "" && c.kept.needs != never && c.Created
+		l.Undecided = c.blanket && l.Kept == c.reason
 		l.Selected = l.Kept == "" && (s.Safe || how != notPicked) && !hasUnselected[c.Path]
 		dir := path.Dir(c.Path)
 		hasKept[dir] = hasKept[dir] || l.Kept != ""

@@ -107,7 +107,7 @@ func (f *Fleet) FindLeftovers(ctx context.Context, selection prune.Selection) []
 	found := make([][]Leftovers, len(hosts))
 	f.parallel(Forks, len(hosts), func(i int) {
 		h := hosts[i]
-		hasFailed := false
+		hasFailed, isUndecided := false, false
 		warn := func(err error) {
 			if err != nil && ctx.Err() == nil {
 				hasFailed = true
@@ -120,13 +120,18 @@ func (f *Fleet) FindLeftovers(ctx context.Context, selection prune.Selection) []
 		for _, s := range sitesOf(h, names[h]) {
 			leftovers, err := f.cfg.Book.Find(s.Site, selection, func(scripts ...sh.Script) ([]string, error) { return s.run(ctx, session.Preview, scripts...) })
 			warn(err)
+			isUndecided = isUndecided || slices.ContainsFunc(leftovers, func(l prune.Leftover) bool { return l.Undecided })
 			if len(leftovers) > 0 { // inferred secrets leave the digests of a plan as they are
 				h.events.Mask.Infer(s.Record.Secrets...)
 			}
 			found[i] = append(found[i], Leftovers{Account: s.account, Machine: names[h][0], Found: leftovers, Secrets: s.Record.Secrets})
 		}
-		if f.cfg.Check && !selection.IsZero() && (hasFailed || h.record.isUnreadable()) {
-			reportUncheckedPrune(h)
+		switch {
+		case !f.cfg.Check || selection.IsZero():
+		case hasFailed || h.record.isUnreadable():
+			reportUncheckedPrune(h, "hrun could not look for them")
+		case isUndecided && selection.Safe:
+			reportUncheckedPrune(h, "hrun cannot tell whether the recipe still manages them")
 		}
 	})
 	return withoutRepeats(slices.Concat(found...))
@@ -143,8 +148,8 @@ func readRecord(ctx context.Context, h *Host) error {
 
 // reportUncheckedPrune keeps a check from counting the host as in sync. It does not fail the host, since that
 // would stop the apply of all others.
-func reportUncheckedPrune(h *Host) {
-	reportUnchecked(h, report.Event{Type: report.TypeTask, Task: "prune leftovers"}, "hrun could not look for them")
+func reportUncheckedPrune(h *Host, why string) {
+	reportUnchecked(h, report.Event{Type: report.TypeTask, Task: "prune leftovers"}, why)
 }
 
 // machineNames returns, for each host, the names of all hosts that connect to the same place or have the
