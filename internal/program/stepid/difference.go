@@ -84,6 +84,11 @@ func SameShape(a, b []Step) bool {
 	return len(withoutBy(a, b, func(c Content) string { return c.shape().Sum() })) == 0
 }
 
+// SameButForTimes is like [SameShape], but random values count.
+func SameButForTimes(a, b []Step) bool {
+	return len(withoutBy(a, b, func(c Content) string { return c.Timeless().Sum() })) == 0
+}
+
 // SumOfSteps is equal for the same steps, in any order, and with any times and long random values.
 func SumOfSteps(steps []Step) string {
 	var sums []string

@@ -124,9 +124,9 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 	b.endPauses()
 	b.dropAwaiting()
 	b.saved.final = true
-	b.restoreSavedValues(b.buildWhole)
+	b.restoreSavedValues()
 	b.restoreAtEnd()
-	b.restoreSavedValues(func() {}) // another build would reset the results again
+	b.restoreSavedValuesBy(func() {}) // another build would reset the results again
 	b.noteWriteBacks(math.MaxInt)
 	err = b.writeBacks.refuse(cmp.Or(err, b.errAtEnd, b.lostWork()))
 	b.saveDoubtfulRestores()

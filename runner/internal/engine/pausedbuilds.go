@@ -54,13 +54,13 @@ func (b *builder) beforeStage(s *recipes.Stage) {
 		return
 	}
 	b.running = s
-	b.restoreSavedValues(b.buildWhole)
+	b.restoreSavedValues()
 	b.restores.since = time.Now()
 	b.watchCaches(at)
 	b.watchObservedCaches()
 	if b.pauses(b.last) && !b.buildsOnce {
 		b.pauseFor(at)
-		b.restoreSavedValues(b.buildWhole)
+		b.restoreSavedValues()
 	}
 	if b.mayChangeFiles(b.last, at) {
 		b.stageStarted = filestamp.Now()

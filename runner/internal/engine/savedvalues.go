@@ -8,6 +8,7 @@ import (
 	"unicode"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/localos/fileaccess"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
@@ -20,7 +21,8 @@ import (
 // A recipe may draw a value in Build, save it in a local file, and send it to its hosts.
 //
 // Invariant: the run warns if another build has replaced such a file, or if the guard finds none although the source
-// writes one. Where that is safe, the file has the hosts' value at the start of each stage and at the end of the run.
+// or a trace shows a write. Where that is safe, the file has the hosts' value at the start of each stage and at the end
+// of the run.
 
 // savedValues is what a run knows of those files.
 type savedValues struct {
@@ -28,6 +30,9 @@ type savedValues struct {
 	running, latest *recipes.Play // of the whole builds; may be nil
 	final           bool          // the stages have ended
 	warned          bool
+
+	traced        bool // a build has been searched for these
+	opens, starts bool // a file for writing, and a program
 }
 
 const saveHint = "Build runs several times, so write the file in a task on recipes.ControlNode, or use Play.Password"
@@ -97,8 +102,14 @@ func localPaths(play *recipes.Play) []string {
 	return paths
 }
 
-// restoreSavedValues follows builds that do not run. See [buildwrites.Guard.Restore] for buildAgain.
-func (b *builder) restoreSavedValues(buildAgain func()) {
+// restoreSavedValues follows builds that do not run, and may make more of them.
+func (b *builder) restoreSavedValues() {
+	b.traceUnseenWrites()
+	b.restoreSavedValuesBy(b.buildWhole)
+}
+
+// restoreSavedValuesBy passes buildAgain to [buildwrites.Guard.Restore].
+func (b *builder) restoreSavedValuesBy(buildAgain func()) {
 	restored, left := b.saved.Restore(b.hosts(), buildAgain)
 	for _, path := range restored {
 		b.run.events.Warn(warning.LocalFile.Labelf("another Build has overwritten %s, and hrun has put back the content that the hosts get; %s", path, saveHint))
@@ -109,24 +120,56 @@ func (b *builder) restoreSavedValues(buildAgain func()) {
 	}
 	if !b.saved.warned && b.mayHaveLostValue() {
 		b.saved.warned = true
-		b.run.events.Warn(warning.LocalFile.Labelf("Build writes a file, and has a time or a random value, so hosts may have other values than that file; %s", saveHint))
+		b.run.events.Warn(warning.LocalFile.Labelf("Build may write a file, and has a time or a random value, so hosts may have other values than that file; %s", saveHint))
 	}
 }
 
+// traceUnseenWrites looks for a write that neither the guard nor the source shows, as that of a library.
+func (b *builder) traceUnseenWrites() {
+	s := &b.saved
+	if s.traced || s.warned || !s.FoundNothing() || program.OutlineOf(s.running.Context()).Overwrites() {
+		return
+	}
+	if varies, _ := b.variation(); !varies {
+		return
+	}
+	s.traced = true
+	b.collected.compared = true
+	calls, _ := b.recordBuild() // without a trace, only the source counts
+	b.collected.Revert()
+	s.opens = slices.ContainsFunc(calls, func(c fileaccess.Call) bool { return c.Action == fileaccess.Opens && !c.OnlyReads() })
+	s.starts = slices.ContainsFunc(calls, func(c fileaccess.Call) bool { return c.Action == fileaccess.Starts })
+}
+
 // mayHaveLostValue reports whether the steps vary, and a build has overwritten a file that it also reads, or may have
-// overwritten one where the guard does not look.
+// overwritten one where the guard does not look. Many recipes run git and read the clock, so a program only counts
+// with a random value.
 func (b *builder) mayHaveLostValue() bool {
+	s := &b.saved
+	hasChangedState := s.HasChangedState()
+	if !hasChangedState && !s.FoundNothing() {
+		return false
+	}
+	writes := hasChangedState || s.opens || program.OutlineOf(s.running.Context()).Overwrites()
+	if !writes && !s.starts {
+		return false
+	}
+	varies, isRandom := b.variation()
+	return varies && (writes || isRandom)
+}
+
+// variation reports whether a later build differs from the running one only by times and random values, and
+// whether it has any of the latter.
+func (b *builder) variation() (varies, isRandom bool) {
 	s := &b.saved
 	other := s.latest
 	if other == s.running && b.paused.sample != nil {
 		other = b.paused.sample.Play
 	}
-	if s.running == nil || other == nil || other == s.running {
-		return false
-	}
-	if !s.HasChangedState() && (!s.FoundNothing() || !program.OutlineOf(s.running.Context()).Overwrites()) {
-		return false
+	if other == nil || other == s.running {
+		return false, false
 	}
 	then, now := allSteps(s.running), allSteps(other)
-	return !stepid.Same(then, now) && stepid.SameShape(then, now)
+	varies = !stepid.Same(then, now) && stepid.SameShape(then, now)
+	return varies, varies && !stepid.SameButForTimes(then, now)
 }
