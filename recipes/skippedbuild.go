@@ -9,7 +9,8 @@ import (
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
-// Users do not think of a stage on the control node when they select tags or write a limit.
+// Users do not think of a stage on the control node when they select tags or write a limit. Those who name
+// stages do, so that is the way to leave out a build on purpose.
 
 var localRead = lazyregexp.New(`\.(Local|Entries|DirFS|Glob|Open|ReadDir|ReadFile|RenderFile)\(`)
 
@@ -33,7 +34,7 @@ func (p *Play) warnOfSkippedBuilds(builds []*Stage) {
 	runs := func(s *Stage) bool { return len(s.Hosts) > 0 }
 	for i, s := range p.Stages {
 		isSkipped := slices.Contains(builds, s) && !runs(s)
-		if isSkipped && slices.ContainsFunc(p.Stages[i:], runs) && p.mayReadLocalFiles() {
+		if isSkipped && slices.ContainsFunc(p.Stages[i:], runs) && (p.isStrict() || p.mayReadLocalFiles()) {
 			p.Warn("%s", warning.LocalFile.Labelf("stage %s is skipped, since it has no tags; if it makes files, later stages send the old ones; to run it, give it a selected tag or %q", s.Name, Always))
 		}
 	}
@@ -42,19 +43,28 @@ func (p *Play) warnOfSkippedBuilds(builds []*Stage) {
 // warnOfLimitedBuilds is like [Play.warnOfSkippedBuilds], for the stages that the limit leaves out. The run names
 // those anyway, so this is only needed to make a strict one fail.
 func (p *Play) warnOfLimitedBuilds() {
-	if p.Inventory == nil {
+	if !slices.ContainsFunc(p.Stages, (*Stage).worksOnControlNode) || !p.isStrict() {
 		return
 	}
 	isSelected := func(h *Host) bool { return program.BuildOf(p.ctx).Selects(h.Name) }
 	runs := func(s *Stage) bool { return slices.ContainsFunc(s.Hosts, isSelected) }
-	isUsersChange := func(w Work) bool { return !w.caller.InHrun() && isTask(w) && mayChange(w.Task) }
 	for i, s := range p.Stages {
-		isSkipped := s.worksOnControlNode() && !runs(s) && slices.ContainsFunc(s.Hosts[0].Work, isUsersChange)
-		mayBeOld := isSkipped && slices.ContainsFunc(p.Stages[i:], runs) && p.mayReadLocalFiles()
-		if mayBeOld && warning.Refused(warning.LocalFile, roster.Hosts(p.Inventory)...) {
+		isSkipped := s.worksOnControlNode() && !runs(s) && slices.ContainsFunc(s.Hosts[0].Work, Work.isUsersChange)
+		if isSkipped && slices.ContainsFunc(p.Stages[i:], runs) {
 			p.Warn("%s", warning.LocalFile.Labelf("if stage %s makes files, later stages send the old ones; to run it, add %s to the limit", s.Name, s.Hosts[0].Name))
 		}
 	}
+}
+
+func (w Work) isUsersChange() bool {
+	isUsers := w.placed || !w.isBuiltIn()
+	return isUsers && isTask(w) && mayChange(w.Task)
+}
+
+// isStrict reports whether a doubt about local files fails the run. Such a run does not go by the source, since
+// another package may read the files.
+func (p *Play) isStrict() bool {
+	return p.Inventory != nil && warning.Refused(warning.LocalFile, roster.Hosts(p.Inventory)...)
 }
 
 func (p *Play) mayReadLocalFiles() bool { return p.sourceHas(localRead()) || !p.hasSource() }

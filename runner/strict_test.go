@@ -9,7 +9,9 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program/durable/durabletest"
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/playbook"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -39,6 +41,10 @@ func doubts() map[string]doubt {
 		}},
 		"a build outside the tags":  {name: warning.LocalFile, options: runner.Options{Filter: recipes.Filter{Tags: []string{"app"}}}, build: buildAndShip},
 		"a build outside the limit": {name: warning.LocalFile, options: runner.Options{Limit: "web"}, strict: true, build: buildAndShip},
+		"a build in YAML outside the limit": {name: warning.LocalFile, options: runner.Options{Limit: "web"}, strict: true, build: func(a *artifact, p *recipes.Play) error {
+			p.Stage("build", []inventory.Host{recipes.ControlNode(p.Inventory)}, asRole(func(h *recipes.Host) { playbook.Task(h, "command: make") }))
+			return a.ship(p)
+		}},
 		"a doubt of the recipe's own": {name: warning.BuildState, build: func(a *artifact, p *recipes.Play) error {
 			p.Warn("%s", warning.BuildState.Label("the list has grown"))
 			return send(a, p, "text")
