@@ -69,7 +69,10 @@ func (j *Job) compareWork(ctx context.Context, first, second buildstate.Tally) e
 		_, err := j.buildOnce(ctx, nil)
 		return j.tally(), cmp.Or(err, ctx.Err())
 	}
-	found, err := buildstate.Comparison{First: first, Second: second, MayBeEdited: s.mayBeEdited, Build: build}.Difference()
+	found, err := buildstate.Comparison{
+		First: first, Second: second, Build: build,
+		MayBeEdited: s.mayBeEdited, Unfinished: len(j.play.Needs()) > 0, Strict: j.request.refuses(warning.BuildState),
+	}.Difference()
 	switch {
 	case found == nil:
 	case found.Certain:

@@ -1,9 +1,11 @@
 package buildstate
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
 // files is a build in which one line gives each of the hosts a, b and so on a file.
@@ -15,12 +17,39 @@ func files(bodies ...string) Tally {
 	return Tally{l}
 }
 
+// scripts is a build in which one line adds some scripts, if any.
+func scripts(n int) Tally {
+	if n == 0 {
+		return nil
+	}
+	texts := map[string][]string{"a": slices.Repeat([]string{"true"}, n)}
+	return Tally{{Place: "site.go:2", Steps: n, Texts: texts, Kind: func() Kind { return Script }}}
+}
+
+// packages is a build whose repeated words do no harm.
+func packages(n int) Tally {
+	return Tally{{Place: "site.go:3", Steps: 1, Texts: map[string][]string{"a": slices.Repeat([]string{"curl"}, n)}}}
+}
+
+// ports has a number only on its last host.
+func ports(n int) Tally { return files("x", fmt.Sprint("port ", 8000+10*n)) }
+
+// rareItem has the work of one line in every twentieth build, and that of another in the rest.
+func rareItem(n int) Tally {
+	if n%20 == 1 {
+		return scripts(1)
+	}
+	return packages(1)
+}
+
 func TestDifference(t *testing.T) {
+	unfinished, strict := Comparison{Unfinished: true}, Comparison{Strict: true}
+	started := time.Now().Unix()
 	for name, c := range map[string]struct {
-		build       func(n int) Tally // from 1
-		mayBeEdited bool
-		want        string
-		maxBuilds   int
+		build     func(n int) Tally // from 1
+		settings  Comparison
+		want      string
+		maxBuilds int
 	}{
 		"the same":             {build: func(int) Tally { return files("x", "y") }, maxBuilds: 2},
 		"another order":        {build: func(n int) Tally { return files([]string{"x y", "y x"}[n%2]) }, maxBuilds: 2},
@@ -32,14 +61,32 @@ func TestDifference(t *testing.T) {
 		"gets new items":       {build: func(n int) Tally { return files(strings.Join(strings.Fields("a b c d e")[:n], " ")) }, want: "growth", maxBuilds: 5},
 		"loses on last host":   {build: func(n int) Tally { return files("x", []string{"y z", "y"}[min(n-1, 1)]) }, want: "certain loss", maxBuilds: 102},
 		"loses a step":         {build: func(n int) Tally { return files(slices.Repeat([]string{"x"}, max(3-n, 1))...) }, want: "certain loss", maxBuilds: 102},
-		"edited":               {build: func(n int) Tally { return files([]string{"y z", "y"}[min(n-1, 1)]) }, mayBeEdited: true, want: "loss", maxBuilds: 7},
+		"edited":               {build: func(n int) Tally { return files([]string{"y z", "y"}[min(n-1, 1)]) }, settings: Comparison{MayBeEdited: true}, want: "loss", maxBuilds: 7},
+
+		"a line that the first build lacks": {build: func(n int) Tally { return scripts(n - 1) }, want: "certain growth", maxBuilds: 5},
+		"a line that comes once":            {build: func(n int) Tally { return scripts(min(n-1, 1)) }, maxBuilds: 3},
+
+		"harmless growth":             {build: packages, want: "growth", maxBuilds: 2},
+		"unfinished, harmless growth": {build: packages, settings: unfinished, want: "growth", maxBuilds: 8},
+		"unfinished, a longer item":   {build: func(n int) Tally { return packages(min(n, 2)) }, settings: unfinished, maxBuilds: 3},
+		"unfinished, items by size":   {build: func(n int) Tally { return scripts(n%6 + 1) }, settings: unfinished, maxBuilds: 6},
+		"unfinished, a rare item":     {build: rareItem, settings: unfinished, maxBuilds: 21},
+
+		"a counter":                 {build: ports, maxBuilds: 2},
+		"strict, a counter":         {build: ports, settings: strict, want: "counter", maxBuilds: 5},
+		"strict, a countdown":       {build: func(n int) Tally { return ports(-n) }, settings: strict, want: "counter", maxBuilds: 5},
+		"strict, a number in words": {build: func(n int) Tally { return files(fmt.Sprint("veth", n)) }, settings: strict, want: "counter", maxBuilds: 5},
+		"strict, other numbers":     {build: func(n int) Tally { return ports(n * n) }, settings: strict, maxBuilds: 3},
+		"strict, the time":          {build: func(n int) Tally { return files(fmt.Sprint(started + int64(n))) }, settings: strict, maxBuilds: 2},
 	} {
 		builds := 2
 		build := func() (Tally, error) {
 			builds++
 			return c.build(builds), nil
 		}
-		found, err := Comparison{First: c.build(1), Second: c.build(2), MayBeEdited: c.mayBeEdited, Build: build}.Difference()
+		comparison := c.settings
+		comparison.First, comparison.Second, comparison.Build = c.build(1), c.build(2), build
+		found, err := comparison.Difference()
 		if got := verdict(found); err != nil || got != c.want || builds > c.maxBuilds {
 			t.Errorf("%s: %q and %v after %d builds, want %q after at most %d", name, got, err, builds, c.want, c.maxBuilds)
 		}
@@ -50,10 +97,7 @@ func verdict(d *Difference) string {
 	if d == nil {
 		return ""
 	}
-	text := "loss"
-	if d.Grows {
-		text = "growth"
-	}
+	text := map[Symptom]string{Grows: "growth", Shrinks: "loss", Counts: "counter"}[d.Symptom]
 	if d.Certain {
 		return "certain " + text
 	}

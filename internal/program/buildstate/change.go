@@ -3,6 +3,8 @@ package buildstate
 import (
 	"maps"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
@@ -36,6 +38,24 @@ func changeOf(then, now Line) change {
 		c.gainsWords, c.losesWords = true, true
 	}
 	return c
+}
+
+// incrementOf returns how much the sum of a line's numbers has grown, apart from the present time. It wraps around.
+func incrementOf(then, now Line) (increment uint64) {
+	if then.Steps != now.Steps {
+		return 0
+	}
+	isNoDigit := func(r rune) bool { return r < '0' || r > '9' }
+	for host, texts := range now.Texts {
+		before, after := withoutCommon(then.Texts[host], texts)
+		for word, count := range after.ChangedWords(before) {
+			for digits := range strings.FieldsFuncSeq(word, isNoDigit) {
+				n, _ := strconv.ParseUint(digits, 10, 64) // a longer number counts as the largest
+				increment += n * uint64(count)
+			}
+		}
+	}
+	return increment
 }
 
 // mostChanged returns the host of both builds whose texts differ most in length, or "" if there is none. Growth is

@@ -9,7 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 )
 
-// A job compares its first two builds, which never reach the code after Play.Result. That code may append to a field.
+// The code after Play.Result may append to a field that only the program reads, so no comparison of work shows that.
 //
 // Invariant: the run warns if two builds with the same results add the same amount to a field. The field stays as it
 // is, since the recipe may depend on that, as for a limit on its attempts.

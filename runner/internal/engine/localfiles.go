@@ -74,6 +74,7 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 		err = check.verify(ctx)
 	}
 	c.notePair(c.done[c.at].Name, paused, c.renewed)
+	c.noteFirstWithFiles(paused)
 	c.late.written = c.late.written || len(c.inputWrites()) > 0
 	c.late.changed = cmp.Or(c.renewed, c.late.changed)
 	outdated = outdated && !c.late.onlyCounts(c.later, c.all)
