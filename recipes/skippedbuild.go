@@ -3,7 +3,6 @@ package recipes
 import (
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/config/roster"
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
@@ -11,6 +10,8 @@ import (
 
 // Users do not think of a stage on the control node when they select tags or write a limit. Those who name
 // stages do, so that is the way to leave out a build on purpose.
+//
+// A strict run does not search the source for reads, since another package may have them.
 
 var localRead = lazyregexp.New(`\.(Local|Entries|DirFS|Glob|Open|ReadDir|ReadFile|RenderFile)\(`)
 
@@ -34,7 +35,7 @@ func (p *Play) warnOfSkippedBuilds(builds []*Stage) {
 	runs := func(s *Stage) bool { return len(s.Hosts) > 0 }
 	for i, s := range p.Stages {
 		isSkipped := slices.Contains(builds, s) && !runs(s)
-		if isSkipped && slices.ContainsFunc(p.Stages[i:], runs) && (p.isStrict() || p.mayReadLocalFiles()) {
+		if isSkipped && slices.ContainsFunc(p.Stages[i:], runs) && (p.refuses(warning.LocalFile) || p.mayReadLocalFiles()) {
 			p.Warn("%s", warning.LocalFile.Labelf("stage %s is skipped, since it has no tags; if it makes files, later stages send the old ones; to run it, give it a selected tag or %q", s.Name, Always))
 		}
 	}
@@ -43,7 +44,7 @@ func (p *Play) warnOfSkippedBuilds(builds []*Stage) {
 // warnOfLimitedBuilds is like [Play.warnOfSkippedBuilds], for the stages that the limit leaves out. The run names
 // those anyway, so this is only needed to make a strict one fail.
 func (p *Play) warnOfLimitedBuilds() {
-	if !slices.ContainsFunc(p.Stages, (*Stage).worksOnControlNode) || !p.isStrict() {
+	if !slices.ContainsFunc(p.Stages, (*Stage).worksOnControlNode) || !p.refuses(warning.LocalFile) {
 		return
 	}
 	isSelected := func(h *Host) bool { return program.BuildOf(p.ctx).Selects(h.Name) }
@@ -59,12 +60,6 @@ func (p *Play) warnOfLimitedBuilds() {
 func (w Work) isUsersChange() bool {
 	isUsers := w.placed || !w.isBuiltIn()
 	return isUsers && isTask(w) && mayChange(w.Task)
-}
-
-// isStrict reports whether a doubt about local files fails the run. Such a run does not go by the source, since
-// another package may read the files.
-func (p *Play) isStrict() bool {
-	return p.Inventory != nil && warning.Refused(warning.LocalFile, roster.Hosts(p.Inventory)...)
 }
 
 func (p *Play) mayReadLocalFiles() bool { return p.sourceHas(localRead()) || !p.hasSource() }

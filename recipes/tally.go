@@ -2,7 +2,9 @@ package recipes
 
 import (
 	"cmp"
+	"slices"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/buildstate"
@@ -14,6 +16,7 @@ import (
 // tally implements [program.Outline.Tally].
 func (p *Play) tally() buildstate.Tally {
 	t := tallying{byCaller: map[program.Caller]int{}, byPlace: map[string]int{}}
+	t.previews = p.hides() && p.refuses(warning.BuildState)
 	for _, s := range p.Stages {
 		for _, h := range s.Hosts {
 			t.addWork(h, h.Work)
@@ -39,6 +42,7 @@ type tallying struct {
 	lines    buildstate.Tally
 	byCaller map[program.Caller]int
 	byPlace  map[string]int // a function that is inlined has several callers for one line
+	previews bool           // the likely work of After counts too
 }
 
 // addWork leaves out what only follows from the order of the work, and what only prints.
@@ -48,9 +52,24 @@ func (t *tallying) addWork(h *Host, work []Work) {
 		switch {
 		case w.parts != nil:
 			t.addWork(h, w.parts[:])
-		case w.branch != nil || isTask(w) && !prints && !w.repeat:
+		case w.branch != nil:
+			t.addStep(h, w)
+			t.addLikelyWork(h, w.branch)
+		case isTask(w) && !prints && !w.repeat:
 			t.addStep(h, w)
 		}
+	}
+}
+
+// addLikelyWork calls only a function that neither keeps nor reads anything, since its play may run.
+func (t *tallying) addLikelyWork(h *Host, b *branch) {
+	if !t.previews || !b.keepsNothing || h.frame != nil || h.play.sourceOf(b).MayRead {
+		return
+	}
+	defer func() { _ = recover() }() // the function may need real output
+	for _, r := range []Result{{Changed: true}, {}} {
+		work, _, _ := h.expand(b, r, nil)                                                   // the run reports an error that is real
+		t.addWork(h, slices.DeleteFunc(work, func(w Work) bool { return w.branch != nil })) // those may nest without end
 	}
 }
 

@@ -3,6 +3,9 @@ package recipes
 import (
 	"fmt"
 	"slices"
+
+	"github.com/hrun-dev/hrun/internal/config/roster"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 )
 
 // Warn records a warning about a risk in the configuration, such as
@@ -15,4 +18,9 @@ func (p *Play) Warn(format string, args ...any) {
 	if w := fmt.Sprintf(format, args...); !slices.Contains(p.Warnings, w) {
 		p.Warnings = append(p.Warnings, w)
 	}
+}
+
+// refuses reports whether a warning fails the run; see [warning.Refused].
+func (p *Play) refuses(name warning.Name) bool {
+	return p.Inventory != nil && warning.Refused(name, roster.Hosts(p.Inventory)...)
 }

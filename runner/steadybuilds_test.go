@@ -36,6 +36,13 @@ func writeOut(h *recipes.Host, text string) {
 	}
 }
 
+func writeOutLater(h *recipes.Host, text string) {
+	h.After(h.Task(command.Read{Name: "first", Script: "true"}), func(h *recipes.Host, _ recipes.Result) error {
+		writeOut(h, text)
+		return nil
+	})
+}
+
 // hiddenState is a way to keep state where hrun cannot read it.
 type hiddenState struct {
 	start   func() func(word string) (text string)
@@ -97,6 +104,16 @@ func statePlaces() map[string]func(p *recipes.Play, text func(string) string) er
 				return nil
 			}
 			return p.On("web", asRole(func(h *recipes.Host) { writeOut(h, text(word)) }))
+		},
+		"for a function of After": func(p *recipes.Play, text func(string) string) error {
+			return p.On("web", asRole(func(h *recipes.Host) { writeOutLater(h, text("one")) }))
+		},
+		"for a function of After that follows a result": func(p *recipes.Play, text func(string) string) error {
+			word, known := ask(p, "one")
+			if !known {
+				return nil
+			}
+			return p.On("web", asRole(func(h *recipes.Host) { writeOutLater(h, text(word)) }))
 		},
 		"after a missing file": func(p *recipes.Play, text func(string) string) error {
 			made := p.Inventory.Hosts()[0].Connection.State + "/made"
@@ -222,6 +239,33 @@ func TestStrictRunAcceptsATimeOrARandomNumber(t *testing.T) {
 			if err != nil || !strings.HasPrefix(clientOut(inv), "one ") {
 				t.Errorf("%s: the host has %q; error: %v", place, clientOut(inv), err)
 			}
+		}
+	}
+}
+
+// Both builds' functions read the same variable, so they only differ while each build is the latest.
+func TestStrictRunFindsAListThatAFunctionOfAfterReads(t *testing.T) {
+	t.Parallel()
+	for _, asks := range []bool{false, true} {
+		var peers []string
+		build := func(p *recipes.Play) error {
+			if asks {
+				if _, known := ask(p, "one"); !known {
+					return nil
+				}
+			}
+			peers = append(peers, "web")
+			return p.On("web", asRole(func(h *recipes.Host) {
+				h.After(h.Task(command.Read{Name: "first", Script: "true"}), func(h *recipes.Host, _ recipes.Result) error {
+					writeOut(h, strings.Join(peers, " "))
+					return nil
+				})
+			}))
+		}
+		inv := clientHosts(t, strictWeb)
+		_, err := runner.New(inv, runner.Options{}).Apply(t.Context(), recipe(build))
+		if !strings.Contains(fmt.Sprint(err), "gets more tasks or values") || clientOut(inv) != "" {
+			t.Errorf("asks: %t; the host has %q; error: %v", asks, clientOut(inv), err)
 		}
 	}
 }

@@ -73,10 +73,10 @@ func TestDifference(t *testing.T) {
 		"unfinished, a rare item":     {build: rareItem, settings: unfinished, maxBuilds: 21},
 
 		"a counter":                 {build: ports, maxBuilds: 2},
-		"strict, a counter":         {build: ports, settings: strict, want: "counter", maxBuilds: 5},
-		"strict, a countdown":       {build: func(n int) Tally { return ports(-n) }, settings: strict, want: "counter", maxBuilds: 5},
-		"strict, a number in words": {build: func(n int) Tally { return files(fmt.Sprint("veth", n)) }, settings: strict, want: "counter", maxBuilds: 5},
-		"strict, other numbers":     {build: func(n int) Tally { return ports(n * n) }, settings: strict, maxBuilds: 3},
+		"strict, a counter":         {build: ports, settings: strict, want: "counter", maxBuilds: 6},
+		"strict, a countdown":       {build: func(n int) Tally { return ports(-n) }, settings: strict, want: "counter", maxBuilds: 6},
+		"strict, a number in words": {build: func(n int) Tally { return files(fmt.Sprint("veth", n)) }, settings: strict, want: "counter", maxBuilds: 6},
+		"strict, other numbers":     {build: func(n int) Tally { return ports(n * n) }, settings: strict, maxBuilds: 5},
 		"strict, the time":          {build: func(n int) Tally { return files(fmt.Sprint(started + int64(n))) }, settings: strict, maxBuilds: 2},
 	} {
 		builds := 2

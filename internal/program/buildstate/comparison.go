@@ -1,6 +1,7 @@
 package buildstate
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 )
@@ -97,12 +98,12 @@ func (c Comparison) gainOrLoss() (*Difference, error) {
 
 // follow returns the suspects whose trend goes on in each further build, and the last two builds. It builds only a
 // few times, since a list may double each time.
-func (c Comparison) follow(suspects []Line, goesOn func(then, now Line) bool) (left []Line, before, last Tally, err error) {
+func (c Comparison) follow(start Tally, suspects []Line, goesOn func(then, now Line) bool) (left []Line, before, last Tally, err error) {
 	builds := 3
 	if c.Unfinished {
 		builds = 6 // eight items of a map come in the order of their sizes once in 40,000 times at most
 	}
-	last = c.Second
+	last = start
 	for i := 0; i < builds && len(suspects) > 0; i++ {
 		before = last
 		last, err = c.Build()
@@ -115,7 +116,7 @@ func (c Comparison) follow(suspects []Line, goesOn func(then, now Line) bool) (l
 }
 
 func (c Comparison) confirmGrowth(suspects []Line) (*Difference, error) {
-	left, before, last, err := c.follow(suspects, func(then, now Line) bool { return changeOf(then, now).onlyGains() })
+	left, before, last, err := c.follow(c.Second, suspects, func(then, now Line) bool { return changeOf(then, now).onlyGains() })
 	if len(left) == 0 {
 		return nil, err
 	}
@@ -149,17 +150,20 @@ func (c Comparison) confirmLoss(suspects []Line) (*Difference, error) {
 // counter finds a line whose numbers change by the same amount in each build. That is never certain to do harm,
 // since they may only have to be unique.
 func (c Comparison) counter() (*Difference, error) {
-	var suspects []Line
-	increments := map[string]uint64{}
-	for _, l := range c.Second {
-		increment := incrementOf(c.First.find(l), l)
-		if increment != 0 {
-			suspects = append(suspects, l)
-			increments[l.key()] = increment
-		}
+	suspects := slices.DeleteFunc(slices.Clone(c.Second), func(l Line) bool { return incrementOf(c.First.find(l), l) == 0 })
+	if len(suspects) == 0 {
+		return nil, nil
 	}
-	left, _, _, err := c.follow(suspects, func(then, now Line) bool {
-		return now.Steps > 0 && incrementOf(then, now) == increments[now.key()]
+	start, err := c.Build() // only the builds from here on are known to be consecutive
+	if err != nil {
+		return nil, err
+	}
+	increments := map[string]uint64{}
+	left, _, _, err := c.follow(start, suspects, func(then, now Line) bool {
+		increment := incrementOf(then, now)
+		expected := cmp.Or(increments[now.key()], increment)
+		increments[now.key()] = increment
+		return increment != 0 && increment == expected
 	})
 	if len(left) == 0 {
 		return nil, err

@@ -50,7 +50,7 @@ type builder struct {
 	collected collected
 	saved     savedValues
 	growth    buildstate.Growth // see growingfields.go
-	first     firstBuilds
+	first     baselines
 
 	// See localfiles.go.
 	outdated        bool // the stages that were left have been withdrawn
@@ -124,7 +124,7 @@ func (b *builder) guarded(build func()) {
 // that need facts of hosts that have yet to be created, or results of earlier stages.
 func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err error) {
 	b.forgetChangedHosts()
-	defer func() { b.first = firstBuilds{} }()
+	defer func() { b.first = baselines{} }()
 	b.observed.due = len(b.done) > 0 // the job has observed a build without facts
 	play, err := b.play(ctx)
 	if err == nil && len(b.paused.awaiting) > 0 && !awaitsFile(play) {
@@ -352,7 +352,7 @@ func (b *builder) play(ctx context.Context) (*recipes.Play, error) {
 		b.run.gather(ctx, needs, b.facts, false, nil)
 		b.gathered.needs = append(b.gathered.needs, needs...)
 		b.observed.due = true
-		b.first = firstBuilds{}
+		b.first = baselines{}
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		}

@@ -26,7 +26,7 @@ func (b *builder) continuation(ctx context.Context) (*recipes.Play, error) {
 	b.spare = nil
 	if len(b.past) == 0 {
 		play, err := b.build(b.facts)
-		b.first.withInput = cmp.Or(b.first.withInput, play)
+		b.noteFirstWithInput(play)
 		if err != nil || !b.needsSpare(play) {
 			return play, err
 		}
@@ -35,7 +35,7 @@ func (b *builder) continuation(ctx context.Context) (*recipes.Play, error) {
 	}
 	s := search{builder: b}
 	first, err := s.find(ctx)
-	b.first.withInput = cmp.Or(b.first.withInput, first.play)
+	b.noteFirstWithInput(first.play)
 	if err == nil && len(first.rest) > 0 && b.needsSpare(first.play) {
 		fresh, _ := b.build(b.facts) // unlike first, it has had no results; it may fail in another order
 		b.spare = cmp.Or(fresh, first.play)

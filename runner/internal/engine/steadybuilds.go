@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"slices"
+	"sync"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -18,17 +18,40 @@ import (
 // run always makes a second. Other runs make none for this purpose, since a recipe that keeps state may be right as
 // long as that part of it runs only once.
 
-// firstBuilds are those that the next play to run is compared with. Each may be nil.
-type firstBuilds struct {
-	withInput *recipes.Play // that has the present facts and results
-	withFiles *recipes.Play // that has got past a missing file; it may have read others before their stage
+// baseline is a build that later ones are compared with.
+type baseline struct {
+	*recipes.Play
+	work func() buildstate.Tally
+}
+
+// newBaseline takes the latest build. A strict run lists its work at once, since the next build may change what
+// its functions of After read.
+func (b *builder) newBaseline(play *recipes.Play) *baseline {
+	first := &baseline{play, sync.OnceValue(func() buildstate.Tally { return tallyOf(play) })}
+	if b.isStrict() && b.hasUncomparedWork(play) {
+		first.work()
+	}
+	return first
+}
+
+// baselines are the builds that the next play to run is compared with. Each may be nil.
+type baselines struct {
+	withInput *baseline // that has the present facts and results
+	withFiles *baseline // that has got past a missing file; it may have read others before their stage
+}
+
+// noteFirstWithInput follows a build that may run, or is nil.
+func (b *builder) noteFirstWithInput(play *recipes.Play) {
+	if play != nil && b.first.withInput == nil {
+		b.first.withInput = b.newBaseline(play)
+	}
 }
 
 // noteFirstWithFiles follows a stage that has changed local files. Paused may be nil.
 func (c *comparison) noteFirstWithFiles(paused *sideBuild) {
 	first := cmp.Or(paused, c.renewed)
 	if first != nil && awaitsFile(c.last) {
-		c.first.withFiles = first.Play
+		c.first.withFiles = c.newBaseline(first.Play)
 	}
 }
 
@@ -38,7 +61,7 @@ func (b *builder) steadyPlay(ctx context.Context) (*recipes.Play, error) {
 	if err != nil {
 		return nil, err
 	}
-	needsSecond := play == b.first.withInput && b.isStrict() && b.hasUncomparedWork(play)
+	needsSecond := play == b.first.withInput.Play && b.isStrict() && b.hasUncomparedWork(play)
 	if needsSecond || b.observed.due {
 		b.collected.Keep()
 		play, err = b.continuation(ctx)
@@ -59,12 +82,12 @@ func (b *builder) isStrict() bool {
 }
 
 func (b *builder) hasUncomparedWork(play *recipes.Play) bool {
-	return len(b.facts) > 0 && slices.ContainsFunc(play.Stages[len(b.done):], inGo)
+	return len(b.facts) > 0 && lastGoStage(play) >= len(b.done)
 }
 
-// compareWork takes one of [firstBuilds]. It returns the play to run, which has to be the latest build.
-func (b *builder) compareWork(ctx context.Context, first, play *recipes.Play) (*recipes.Play, error) {
-	if first == nil || first == play {
+// compareWork does nothing if first is nil. It returns the play to run, which has to be the latest build.
+func (b *builder) compareWork(ctx context.Context, first *baseline, play *recipes.Play) (*recipes.Play, error) {
+	if first == nil || first.Play == play {
 		return play, nil
 	}
 	hasBuilt := false
@@ -78,14 +101,14 @@ func (b *builder) compareWork(ctx context.Context, first, play *recipes.Play) (*
 		return tallyOf(another), ctx.Err()
 	}
 	found, err := buildstate.Comparison{
-		First: tallyOf(first), Second: tallyOf(play), Build: build,
+		First: first.work(), Second: tallyOf(play), Build: build,
 		MayBeEdited: first == b.first.withFiles, Unfinished: len(play.Needs()) > 0, Strict: b.isStrict(),
 	}.Difference()
 	if err != nil {
 		return nil, err
 	}
 	if found != nil {
-		b.run.events.Mask.AddPlay(first) // the message names one of their tasks
+		b.run.events.Mask.AddPlay(first.Play) // the message names one of their tasks
 		b.run.events.Mask.AddPlay(play)
 		if found.Certain {
 			return nil, errors.New(found.String())
