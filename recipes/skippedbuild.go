@@ -21,9 +21,14 @@ func (f Filter) untaggedBuilds(p *Play) (builds []*Stage) {
 	if len(f.Tags) == 0 || len(f.Stages) > 0 {
 		return nil
 	}
+	mayBuild := func(w Work) bool {
+		if len(w.tags) > 0 || !isTask(w) || !mayChange(w.Task) {
+			return false
+		}
+		return p.mayReadLocalFiles() || w.isUsersChange() && p.refuses(warning.LocalFile)
+	}
 	for _, s := range p.Stages {
-		isUntaggedChange := func(w Work) bool { return len(w.tags) == 0 && isTask(w) && mayChange(w.Task) }
-		if s.worksOnControlNode() && len(s.Tags) == 0 && slices.ContainsFunc(s.Hosts[0].Work, isUntaggedChange) {
+		if s.worksOnControlNode() && len(s.Tags) == 0 && slices.ContainsFunc(s.Hosts[0].Work, mayBuild) {
 			builds = append(builds, s)
 		}
 	}
@@ -35,7 +40,7 @@ func (p *Play) warnOfSkippedBuilds(builds []*Stage) {
 	runs := func(s *Stage) bool { return len(s.Hosts) > 0 }
 	for i, s := range p.Stages {
 		isSkipped := slices.Contains(builds, s) && !runs(s)
-		if isSkipped && slices.ContainsFunc(p.Stages[i:], runs) && (p.refuses(warning.LocalFile) || p.mayReadLocalFiles()) {
+		if isSkipped && slices.ContainsFunc(p.Stages[i:], runs) {
 			p.Warn("%s", warning.LocalFile.Labelf("stage %s is skipped, since it has no tags; if it makes files, later stages send the old ones; to run it, give it a selected tag or %q", s.Name, Always))
 		}
 	}
@@ -57,8 +62,12 @@ func (p *Play) warnOfLimitedBuilds() {
 	}
 }
 
+// isUsersChange reports false for a play of a playbook, which has Ansible's rules.
 func (w Work) isUsersChange() bool {
-	isUsers := w.placed || !w.isBuiltIn()
+	isUsers := !w.caller.InHrun()
+	if flow, inYAML := w.Task.(program.Flow); inYAML {
+		isUsers = flow.Call != nil
+	}
 	return isUsers && isTask(w) && mayChange(w.Task)
 }
 

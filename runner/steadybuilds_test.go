@@ -1,6 +1,7 @@
 package runner_test
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -267,5 +268,61 @@ func TestStrictRunFindsAListThatAFunctionOfAfterReads(t *testing.T) {
 		if !strings.Contains(fmt.Sprint(err), "gets more tasks or values") || clientOut(inv) != "" {
 			t.Errorf("asks: %t; the host has %q; error: %v", asks, clientOut(inv), err)
 		}
+	}
+}
+
+func TestStrictRunFindsAStageThatOnlyOneBuildAdds(t *testing.T) {
+	t.Parallel()
+	text := hiddenStates()["a set"].start()
+	build := func(p *recipes.Play) error {
+		word, known := ask(p, "one")
+		if !known || text(word) == "" {
+			return nil
+		}
+		return p.On("web", asRole(func(h *recipes.Host) { writeOut(h, word) }))
+	}
+	_, err := runner.New(clientHosts(t, strictWeb), runner.Options{}).Apply(t.Context(), recipe(build))
+	if !strings.Contains(fmt.Sprint(err), "is missing or incomplete") {
+		t.Errorf("error: %v", err)
+	}
+}
+
+// The digest of a counter looks like a random value.
+func TestBuildsOfAStrictComparisonDoNotRun(t *testing.T) {
+	t.Parallel()
+	digest := func(n int) string { return fmt.Sprintf("%x", sha256.Sum256([]byte{byte(n)})) }
+	for _, place := range []string{"after a fact", "after a result"} {
+		calls := 0
+		text := func(string) string {
+			calls++
+			return digest(calls)
+		}
+		inv := clientHosts(t, strictWeb)
+		_, err := runner.New(inv, runner.Options{}).Apply(t.Context(), recipe(func(p *recipes.Play) error { return statePlaces()[place](p, text) }))
+		if err != nil || clientOut(inv) != digest(1) {
+			t.Errorf("%s: the host has %q; error: %v", place, clientOut(inv), err)
+		}
+	}
+}
+
+func TestResultBesideAMissingFileIsNoState(t *testing.T) {
+	t.Parallel()
+	build := func(p *recipes.Play) error {
+		made := p.Inventory.Hosts()[0].Connection.State + "/made"
+		var step recipes.Step
+		p.Stage("make", p.Inventory.Hosts(), asRole(func(h *recipes.Host) { step = h.Task(file.Content{Path: made, Body: "one"}) }))
+		text := recipes.Must(os.ReadFile(made))
+		result, _ := p.Result(step)
+		return p.On("web", asRole(func(h *recipes.Host) {
+			writeOut(h, string(text))
+			if !result.Changed {
+				h.Do(command.Read{Name: "status", Script: "true"})
+			}
+		}))
+	}
+	inv := clientHosts(t, strictWeb)
+	_, err := runner.New(inv, runner.Options{}).Apply(t.Context(), recipe(build))
+	if err != nil || clientOut(inv) != "one" {
+		t.Errorf("the host has %q; error: %v", clientOut(inv), err)
 	}
 }

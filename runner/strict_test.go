@@ -155,3 +155,18 @@ func (d doubting) Plan(got string) (tasks.Change, error) {
 	change.Warning = warning.LocalFile.Label("its source may be old")
 	return change, err
 }
+
+func TestStrictRunOfAPlaybookMayLeaveOutALocalPlay(t *testing.T) {
+	t.Parallel()
+	book := t.TempDir() + "/site.yml"
+	const plays = `
+- {hosts: localhost, gather_facts: false, tasks: [{command: "true"}]}
+- {hosts: web, gather_facts: false, tasks: [{command: "true", tags: app}]}`
+	recipes.Must(0, os.WriteFile(book, []byte(plays), 0o644))
+	for _, options := range []runner.Options{{Limit: "web"}, {Filter: recipes.Filter{Tags: []string{"app"}}}} {
+		_, err := runner.New(clientHosts(t, strictWeb), options).Apply(t.Context(), playbook.Playbook{Files: []string{book}})
+		if err != nil {
+			t.Errorf("limit %q: %v", options.Limit, err)
+		}
+	}
+}

@@ -30,6 +30,15 @@ func TestValueThatOtherCodeSavesOutOfSightGetsAWarning(t *testing.T) {
 		"a time beside a program": {draw: func(*artifact, string) string {
 			return fmt.Sprint(shell("echo v1"), time.Now().UnixNano())
 		}},
+		"a time beside other calls that open files": {draw: func(a *artifact, _ string) string {
+			recipes.Must(fmt.Fprintln(log, "building"))
+			recipes.Must(0, exec.Command("true").Run())
+			_, _ = time.LoadLocation("Europe/Berlin") // the system may lack it
+			root := recipes.Must(os.OpenRoot(a.dir))
+			defer root.Close()
+			_, _ = root.ReadFile("missing")
+			return fmt.Sprint(time.Now().UnixNano())
+		}},
 		"a random value beside a log": {draw: func(*artifact, string) string {
 			recipes.Must(fmt.Fprintln(log, "building"))
 			return rand.Text()

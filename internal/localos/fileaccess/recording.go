@@ -39,6 +39,17 @@ func (c Call) Writes() bool {
 	return c.Within("os.Chmod", "os.Create", "os.CreateTemp", "os.Mkdir", "os.MkdirAll", "os.Remove", "os.RemoveAll", "os.Truncate", "os.WriteFile")
 }
 
+// Creates reports whether the call is known to open a file in order to replace its content.
+func (c Call) Creates() bool {
+	return c.Action == Opens && c.Within("os.Create", "os.CreateTemp", "os.WriteFile", "os.(*Root).Create", "os.(*Root).WriteFile")
+}
+
+// MayWrite reports whether the call starts a program, or opens a file with flags of the caller's choice.
+func (c Call) MayWrite() bool {
+	hasFlags := c.Within("os.OpenFile", "os.(*Root).OpenFile") && !c.Within("os.(*Root).Open")
+	return c.Action == Starts || hasFlags && !c.OnlyReads()
+}
+
 // OnlyReads reports whether the call is known to leave all files as they are.
 func (c Call) OnlyReads() bool {
 	return !c.Writes() && c.Action != Starts && c.Within("os.Lstat", "os.Open", "os.ReadDir", "os.ReadFile", "os.Readlink", "os.Stat",

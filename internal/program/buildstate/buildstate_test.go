@@ -34,6 +34,11 @@ func packages(n int) Tally {
 // ports has a number only on its last host.
 func ports(n int) Tally { return files("x", fmt.Sprint("port ", 8000+10*n)) }
 
+// formatted returns builds with a number that rises from a start.
+func formatted(format string, start int64) func(int) Tally {
+	return func(n int) Tally { return files(fmt.Sprintf(format, start+int64(n))) }
+}
+
 // rareItem has the work of one line in every twentieth build, and that of another in the rest.
 func rareItem(n int) Tally {
 	if n%20 == 1 {
@@ -72,12 +77,17 @@ func TestDifference(t *testing.T) {
 		"unfinished, items by size":   {build: func(n int) Tally { return scripts(n%6 + 1) }, settings: unfinished, maxBuilds: 6},
 		"unfinished, a rare item":     {build: rareItem, settings: unfinished, maxBuilds: 21},
 
-		"a counter":                 {build: ports, maxBuilds: 2},
-		"strict, a counter":         {build: ports, settings: strict, want: "counter", maxBuilds: 6},
-		"strict, a countdown":       {build: func(n int) Tally { return ports(-n) }, settings: strict, want: "counter", maxBuilds: 6},
-		"strict, a number in words": {build: func(n int) Tally { return files(fmt.Sprint("veth", n)) }, settings: strict, want: "counter", maxBuilds: 6},
-		"strict, other numbers":     {build: func(n int) Tally { return ports(n * n) }, settings: strict, maxBuilds: 5},
-		"strict, the time":          {build: func(n int) Tally { return files(fmt.Sprint(started + int64(n))) }, settings: strict, maxBuilds: 2},
+		"a counter":                  {build: ports, maxBuilds: 2},
+		"strict, a counter":          {build: ports, settings: strict, want: "counter", maxBuilds: 10},
+		"strict, a countdown":        {build: func(n int) Tally { return ports(-n) }, settings: strict, want: "counter", maxBuilds: 10},
+		"strict, a number in a word": {build: formatted("veth%d", 5), settings: strict, want: "counter", maxBuilds: 10},
+		"strict, a hex number":       {build: formatted("id %02x", 8), settings: strict, want: "counter", maxBuilds: 10},
+		"strict, a letter":           {build: formatted("/dev/sd%c", 'a'), settings: strict, want: "counter", maxBuilds: 10},
+		"strict, up and down":        {build: func(n int) Tally { return files(fmt.Sprint(8000+n, 9000-n)) }, settings: strict, want: "counter", maxBuilds: 10},
+		"strict, other numbers":      {build: func(n int) Tally { return ports(n % 4) }, settings: strict, maxBuilds: 4},
+		"strict, the time":           {build: formatted("%d", started), settings: strict, maxBuilds: 2},
+		"strict, a later time":       {build: formatted("expires %d", started+1e7), settings: strict, maxBuilds: 2},
+		"strict, a UUID with a time": {build: formatted("0198c2f1-%04x-7abc-8def-0123456789ab", 0), settings: strict, maxBuilds: 2},
 	} {
 		builds := 2
 		build := func() (Tally, error) {

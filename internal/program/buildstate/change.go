@@ -1,10 +1,9 @@
 package buildstate
 
 import (
+	"cmp"
 	"maps"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
@@ -40,23 +39,34 @@ func changeOf(then, now Line) change {
 	return c
 }
 
-// incrementOf returns how much the sum of a line's numbers has grown, apart from the present time. It wraps around.
-func incrementOf(then, now Line) (increment uint64) {
+// replacementOf looks at the first host on which some words have replaced others, apart from the present time. It
+// returns the least old word, and whether the least new one is greater (+1) or less (-1). Direction is 0 if there
+// is no such host.
+func replacementOf(then, now Line) (old string, direction int) {
 	if then.Steps != now.Steps {
-		return 0
+		return "", 0
 	}
-	isNoDigit := func(r rune) bool { return r < '0' || r > '9' }
-	for host, texts := range now.Texts {
-		before, after := withoutCommon(then.Texts[host], texts)
-		for word, count := range after.ChangedWords(before) {
-			for digits := range strings.FieldsFuncSeq(word, isNoDigit) {
-				n, _ := strconv.ParseUint(digits, 10, 64) // a longer number counts as the largest
-				increment += n * uint64(count)
+	for _, host := range slices.Sorted(maps.Keys(now.Texts)) {
+		before, after := withoutCommon(then.Texts[host], now.Texts[host])
+		var lost, gained []string
+		for word, n := range after.WithoutSlowParts().ChangedWords(before.WithoutSlowParts()) {
+			if n < 0 {
+				lost = append(lost, word)
+			}
+			if n > 0 {
+				gained = append(gained, word)
 			}
 		}
+		if len(lost) > 0 && len(gained) > 0 {
+			old = slices.MinFunc(lost, compareWords)
+			return old, compareWords(slices.MinFunc(gained, compareWords), old)
+		}
 	}
-	return increment
+	return "", 0
 }
+
+// compareWords orders the numbers of any base by their value.
+func compareWords(a, b string) int { return cmp.Or(cmp.Compare(len(a), len(b)), cmp.Compare(a, b)) }
 
 // mostChanged returns the host of both builds whose texts differ most in length, or "" if there is none. Growth is
 // the number of bytes that all hosts have gained.

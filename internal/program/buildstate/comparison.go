@@ -1,7 +1,6 @@
 package buildstate
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 )
@@ -20,7 +19,7 @@ type Symptom string
 const (
 	Grows   Symptom = "gets more tasks or values with each call of Build"
 	Shrinks Symptom = "is missing or incomplete after the first call of Build"
-	Counts  Symptom = "has a number that counts the calls of Build"
+	Counts  Symptom = "has a value that counts the calls of Build"
 )
 
 // String describes it, with a hint.
@@ -96,14 +95,9 @@ func (c Comparison) gainOrLoss() (*Difference, error) {
 	return nil, nil
 }
 
-// follow returns the suspects whose trend goes on in each further build, and the last two builds. It builds only a
-// few times, since a list may double each time.
-func (c Comparison) follow(start Tally, suspects []Line, goesOn func(then, now Line) bool) (left []Line, before, last Tally, err error) {
-	builds := 3
-	if c.Unfinished {
-		builds = 6 // eight items of a map come in the order of their sizes once in 40,000 times at most
-	}
-	last = start
+// follow returns the suspects whose trend goes on in some further builds, and the last two builds.
+func (c Comparison) follow(suspects []Line, builds int, goesOn func(then, now Line) bool) (left []Line, before, last Tally, err error) {
+	last = c.Second
 	for i := 0; i < builds && len(suspects) > 0; i++ {
 		before = last
 		last, err = c.Build()
@@ -115,8 +109,13 @@ func (c Comparison) follow(start Tally, suspects []Line, goesOn func(then, now L
 	return suspects, before, last, nil
 }
 
+// confirmGrowth builds only a few times, since a list may double each time.
 func (c Comparison) confirmGrowth(suspects []Line) (*Difference, error) {
-	left, before, last, err := c.follow(c.Second, suspects, func(then, now Line) bool { return changeOf(then, now).onlyGains() })
+	builds := 3
+	if c.Unfinished {
+		builds = 6 // eight items of a map come in the order of their sizes once in 40,000 times at most
+	}
+	left, before, last, err := c.follow(suspects, builds, func(then, now Line) bool { return changeOf(then, now).onlyGains() })
 	if len(left) == 0 {
 		return nil, err
 	}
@@ -147,23 +146,25 @@ func (c Comparison) confirmLoss(suspects []Line) (*Difference, error) {
 	return &Difference{Line: suspects[0], Symptom: Shrinks, Certain: certain}, nil
 }
 
-// counter finds a line whose numbers change by the same amount in each build. That is never certain to do harm,
-// since they may only have to be unique.
+// counter finds a line with a short word that rises with each build, or falls. That is never certain to do harm,
+// since the word may only have to be unique.
 func (c Comparison) counter() (*Difference, error) {
-	suspects := slices.DeleteFunc(slices.Clone(c.Second), func(l Line) bool { return incrementOf(c.First.find(l), l) == 0 })
-	if len(suspects) == 0 {
-		return nil, nil
+	const (
+		builds    = 8 // ten random values are in order once in 1.8 million times
+		maxLength = 9 // a Unix time is longer
+	)
+	var suspects []Line
+	directions := map[string]int{}
+	for _, l := range c.Second {
+		old, direction := replacementOf(c.First.find(l), l)
+		if direction != 0 && len(old) <= maxLength {
+			suspects = append(suspects, l)
+			directions[l.key()] = direction
+		}
 	}
-	start, err := c.Build() // only the builds from here on are known to be consecutive
-	if err != nil {
-		return nil, err
-	}
-	increments := map[string]uint64{}
-	left, _, _, err := c.follow(start, suspects, func(then, now Line) bool {
-		increment := incrementOf(then, now)
-		expected := cmp.Or(increments[now.key()], increment)
-		increments[now.key()] = increment
-		return increment != 0 && increment == expected
+	left, _, _, err := c.follow(suspects, builds, func(then, now Line) bool {
+		_, direction := replacementOf(then, now)
+		return direction != 0 && direction == directions[now.key()]
 	})
 	if len(left) == 0 {
 		return nil, err

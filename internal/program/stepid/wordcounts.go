@@ -20,7 +20,7 @@ type Words map[datum]int
 func WordsOf(steps []Step, clock Clock) Words {
 	words := Words{}
 	for _, s := range steps {
-		for _, text := range s.rewritten(withoutSlowParts).Timeless().Texts {
+		for _, text := range s.WithoutSlowParts().Timeless().Texts {
 			text = clock.remove(text)
 			for _, word := range append(wordOrSign().FindAllString(text, -1), itemsIn(text)) {
 				for _, part := range endsOf(word) {
@@ -35,7 +35,10 @@ func WordsOf(steps []Step, clock Clock) Words {
 // slowParts matches a UUID with a time, and a measured duration. Some of their words outlast [Confirmations].
 var slowParts = lazyregexp.New(`(?i)[\da-f]{8}-[\da-f]{4}-[167][\da-f]{3}-[\da-f]{4}-[\da-f]{12}|(\d+[hm])*\d+\.\d+[µm]?s\b`)
 
-func withoutSlowParts(text string) string { return slowParts().ReplaceAllString(text, "0") }
+// WithoutSlowParts returns the content without a UUID that has a time, and without measured durations.
+func (c Content) WithoutSlowParts() Content {
+	return c.rewritten(func(text string) string { return slowParts().ReplaceAllString(text, "0") })
+}
 
 // OnlyReordered reports whether two lists of steps have the same bytes, as after a loop over a map.
 func OnlyReordered(a, b []Step) bool {

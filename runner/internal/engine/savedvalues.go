@@ -31,8 +31,8 @@ type savedValues struct {
 	final           bool          // the stages have ended
 	warned          bool
 
-	traced        bool // a build has been searched for these
-	opens, starts bool // a file for writing, and a program
+	traced           bool // the calls of a build have been searched
+	writes, mayWrite bool // a file, according to those
 }
 
 const saveHint = "Build runs several times, so write the file in a task on recipes.ControlNode, or use Play.Password"
@@ -137,21 +137,21 @@ func (b *builder) traceUnseenWrites() {
 	b.collected.compared = true
 	calls, _ := b.recordBuild() // without a trace, only the source counts
 	b.collected.Revert()
-	s.opens = slices.ContainsFunc(calls, func(c fileaccess.Call) bool { return c.Action == fileaccess.Opens && !c.OnlyReads() })
-	s.starts = slices.ContainsFunc(calls, func(c fileaccess.Call) bool { return c.Action == fileaccess.Starts })
+	s.writes = slices.ContainsFunc(calls, fileaccess.Call.Creates)
+	s.mayWrite = slices.ContainsFunc(calls, fileaccess.Call.MayWrite)
 }
 
 // mayHaveLostValue reports whether the steps vary, and a build has overwritten a file that it also reads, or may have
-// overwritten one where the guard does not look. Many recipes run git and read the clock, so a program only counts
-// with a random value.
+// overwritten one where the guard does not look. Many recipes run git and read the clock, so a call that only may write
+// counts only with a random value.
 func (b *builder) mayHaveLostValue() bool {
 	s := &b.saved
 	hasChangedState := s.HasChangedState()
 	if !hasChangedState && !s.FoundNothing() {
 		return false
 	}
-	writes := hasChangedState || s.opens || program.OutlineOf(s.running.Context()).Overwrites()
-	if !writes && !s.starts {
+	writes := hasChangedState || s.writes || program.OutlineOf(s.running.Context()).Overwrites()
+	if !writes && !s.mayWrite {
 		return false
 	}
 	varies, isRandom := b.variation()

@@ -50,7 +50,7 @@ func (b *builder) noteFirstWithInput(play *recipes.Play) {
 // noteFirstWithFiles follows a stage that has changed local files. Paused may be nil.
 func (c *comparison) noteFirstWithFiles(paused *sideBuild) {
 	first := cmp.Or(paused, c.renewed)
-	if first != nil && awaitsFile(c.last) {
+	if first != nil && awaitsFile(c.last) && len(first.Needs()) == 0 { // otherwise the next build has other input
 		c.first.withFiles = c.newBaseline(first.Play)
 	}
 }
@@ -58,22 +58,24 @@ func (c *comparison) noteFirstWithFiles(paused *sideBuild) {
 // steadyPlay is like [builder.continuation], but fails or warns if the work depends on earlier builds.
 func (b *builder) steadyPlay(ctx context.Context) (*recipes.Play, error) {
 	play, err := b.continuation(ctx)
-	if err != nil {
-		return nil, err
-	}
-	needsSecond := play == b.first.withInput.Play && b.isStrict() && b.hasUncomparedWork(play)
-	if needsSecond || b.observed.due {
+	if err == nil && b.observed.due {
 		b.collected.Keep()
 		play, err = b.continuation(ctx)
 	}
-	if err != nil || !b.hasUncomparedWork(play) {
-		return play, err
-	}
-	play, err = b.compareWork(ctx, b.first.withInput, play)
 	if err != nil {
 		return nil, err
 	}
-	return b.compareWork(ctx, b.first.withFiles, play)
+	c := &stateCheck{builder: b, ctx: ctx, play: play}
+	err = c.compareWithBaselines()
+	if err != nil || !c.hasBuilt {
+		return play, err
+	}
+	if program.OutlineOf(play.Context()).Hides() { // its late functions may use what the latest build has set
+		b.collected.Keep()
+		return b.continuation(ctx)
+	}
+	b.collected.Revert()
+	return play, nil
 }
 
 func (b *builder) isStrict() bool {
@@ -85,51 +87,76 @@ func (b *builder) hasUncomparedWork(play *recipes.Play) bool {
 	return len(b.facts) > 0 && lastGoStage(play) >= len(b.done)
 }
 
-// compareWork does nothing if first is nil. It returns the play to run, which has to be the latest build.
-func (b *builder) compareWork(ctx context.Context, first *baseline, play *recipes.Play) (*recipes.Play, error) {
-	if first == nil || first.Play == play {
-		return play, nil
-	}
-	hasBuilt := false
-	build := func() (buildstate.Tally, error) {
-		hasBuilt = true
-		b.collected.Keep()
-		another, err := b.anotherPlay(ctx)
-		if err != nil {
-			return nil, err
+// stateCheck looks for state in a play that is about to run. Its own builds do not run, so state that it misses is
+// no worse for them.
+type stateCheck struct {
+	*builder
+	ctx      context.Context
+	play     *recipes.Play
+	hasBuilt bool
+}
+
+func (c *stateCheck) compareWithBaselines() error {
+	for _, first := range []*baseline{c.first.withInput, c.first.withFiles} {
+		if first == nil || !c.hasUncomparedWork(first.Play) && !c.hasUncomparedWork(c.play) {
+			continue
 		}
-		return tallyOf(another), ctx.Err()
+		err := c.compareWith(first)
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *stateCheck) compareWith(first *baseline) (err error) {
+	second := c.play
+	if second == first.Play && !c.isStrict() {
+		return nil
+	}
+	if second == first.Play {
+		second, err = c.anotherPlay()
+		if err != nil {
+			return err
+		}
 	}
 	found, err := buildstate.Comparison{
-		First: first.work(), Second: tallyOf(play), Build: build,
-		MayBeEdited: first == b.first.withFiles, Unfinished: len(play.Needs()) > 0, Strict: b.isStrict(),
+		First: first.work(), Second: tallyOf(second), Build: c.anotherTally,
+		MayBeEdited: first == c.first.withFiles, Unfinished: len(first.Needs())+len(second.Needs()) > 0, Strict: c.isStrict(),
 	}.Difference()
-	if err != nil {
-		return nil, err
+	if found == nil {
+		return err
 	}
-	if found != nil {
-		b.run.events.Mask.AddPlay(first.Play) // the message names one of their tasks
-		b.run.events.Mask.AddPlay(play)
-		if found.Certain {
-			return nil, errors.New(found.String())
-		}
-		b.run.events.Warn(warning.BuildState.Label(found.String()))
+	c.run.events.Mask.AddPlay(first.Play) // the message names one of their tasks
+	c.run.events.Mask.AddPlay(second)
+	if found.Certain {
+		return errors.New(found.String())
 	}
-	if !hasBuilt {
-		return play, nil
-	}
-	b.collected.Keep()
-	return b.continuation(ctx)
+	c.run.events.Warn(warning.BuildState.Label(found.String()))
+	return nil
 }
 
 // anotherPlay is like [builder.continuation], without the trials of values that vary.
-func (b *builder) anotherPlay(ctx context.Context) (*recipes.Play, error) {
-	if len(b.past) == 0 {
-		return b.build(b.facts)
+func (c *stateCheck) anotherPlay() (*recipes.Play, error) {
+	if !c.hasBuilt {
+		c.hasBuilt = true
+		c.collected.Keep()
+		c.keepSavedValues(c.play)
 	}
-	s := search{builder: b}
-	found, err := s.find(ctx)
+	if len(c.past) == 0 {
+		return c.build(c.facts)
+	}
+	s := search{builder: c.builder}
+	found, err := s.find(c.ctx)
 	return found.play, err
+}
+
+func (c *stateCheck) anotherTally() (buildstate.Tally, error) {
+	play, err := c.anotherPlay()
+	if err != nil {
+		return nil, err
+	}
+	return tallyOf(play), c.ctx.Err()
 }
 
 func tallyOf(play *recipes.Play) buildstate.Tally { return program.OutlineOf(play.Context()).Tally() }
