@@ -410,3 +410,35 @@ func TestDelegatedTaskNotifiesAHandlerInYAML(t *testing.T) {
 		l.expectLog("restart\n", err)
 	}
 }
+
+// The pending script runs in the second stage. Both that and the first have a place of the restart.
+func TestScriptBeforeItsCauseLeavesTheRestartInItsRollingUpdate(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a")
+	l.write("a", "unit", "1\n")
+	s := service{l: l, unit: "1"}
+	validate := func(h *recipes.Host) *recipes.Handler {
+		return h.Handler("validate", command.Action{Script: s.step("validate", "true")})
+	}
+	site := recipe(func(p *recipes.Play) error {
+		hosts := p.Inventory.Hosts()
+		p.Stage("install", hosts, asRole(s.install))
+		p.Stage("other", hosts, asRole(func(h *recipes.Host) {
+			h.DoThen(l.word("a", "unit", "1"), validate(h), s.restart(h))
+		}))
+		p.Stage("configure", hosts, asRole(func(h *recipes.Host) {
+			h.Do(command.Run{Name: "use", Script: "true"})
+			h.DoThen(l.word("a", "conf", "good"), validate(h), s.rollingRestart(h))
+			h.Do(command.Read{Name: "pause", Script: "! " + sh.Cmd("grep", "-qsx", "pause", l.path("a", "broken"))})
+		}))
+		return nil
+	})
+	l.write("a", "broken", "pause\n")
+	_, err := l.apply(t.Context(), runner.Options{}, site)
+	if err == nil {
+		t.Fatal("the first run has succeeded")
+	}
+	l.write("a", "broken", "")
+	_, err = l.apply(t.Context(), runner.Options{}, site)
+	l.expectLog("validate\ndrain\nrestart\nundrain\n", err)
+}

@@ -12,6 +12,7 @@ import (
 const (
 	besidePrefix = "beside 1 "
 	valuesPrefix = "beside-values 1 " // and then by one of its [Values]
+	thenPrefix   = "then 1 "
 )
 
 // Changes are what a run does to the markers of a host before a stage starts.
@@ -82,10 +83,16 @@ func (id ID) Restore(r program.Record, isDeclared func(string) bool) []program.R
 	return restored
 }
 
+// Then returns the note by which the marker of a task or a script says that a handler has to follow that work.
+func Then(handler program.Marker) string { return thenPrefix + handler.File() }
+
+// IsThen reports whether a line of a marker is from [Then].
+func IsThen(line string) bool { return strings.HasPrefix(line, thenPrefix) }
+
 // Values returns the notes that are not from this package, such as the variables of a playbook's handler.
 func Values(r program.Record) []string {
 	return slices.DeleteFunc(slices.Clone(r.Notes), func(note string) bool {
-		return IsNote(note) || strings.HasPrefix(note, besidePrefix) || strings.HasPrefix(note, valuesPrefix)
+		return IsNote(note) || IsThen(note) || strings.HasPrefix(note, besidePrefix) || strings.HasPrefix(note, valuesPrefix)
 	})
 }
 

@@ -90,10 +90,10 @@ func (d *driver) run() error {
 		if replayed { // the journal may answer in the host's place, so its records are listed again
 			h.handlers.noteUncertain(it.notify)
 		}
-		return own.Mark(true, recordsOf(it.notify)...)
+		return own.Mark(true, it.recordsToWrite()...)
 	case replayed:
 	case result.Changed && !d.acted:
-		return d.Mark(true, recordsOf(it.notify)...)
+		return d.Mark(true, it.recordsToWrite()...)
 	case !result.Changed && d.acted:
 		return d.Mark(false, recordsOf(idle)...)
 	}

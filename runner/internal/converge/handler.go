@@ -83,6 +83,7 @@ func (h *Host) matchAllMarkers() (changed bool) {
 
 // markersToWrite returns the markers that the item's change writes.
 func (it *item) markersToWrite() []program.Marker {
+	it.noteFollowers()
 	markers := slices.Clone(it.notify)
 	for i, m := range markers {
 		if m.Origin.Task == "" {
@@ -90,6 +91,12 @@ func (it *item) markersToWrite() []program.Marker {
 		}
 	}
 	return it.host.handlers.toWrite(markers)
+}
+
+// recordsToWrite is like [item.markersToWrite], for a call whose steps may not have written them.
+func (it *item) recordsToWrite() []program.Record {
+	it.noteFollowers()
+	return recordsOf(it.notify)
 }
 
 // originOf returns the origin of a marker that the item's change writes.

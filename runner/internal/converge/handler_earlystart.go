@@ -55,14 +55,18 @@ func goesByTime(a tasks.Action) bool {
 	return strings.Contains(paid, "owed_at") || strings.Contains(paid, "owed_boot")
 }
 
-// runsScriptOf reports whether the item is a place of a handler that may do anything. A daemon-reload is left out,
-// since the tasks that start a unit do that first.
+// runsScriptOf reports whether the item is a place of a handler that may do anything.
 func (it *item) runsScriptOf(m program.Marker) bool {
-	if m.IsUpdate() || m.IsCondition() || reboots(m) || isDaemonReload(m) || m.Action.Paid() != "" {
+	if !isScript(m) {
 		return false
 	}
 	inYAML := it.step.Flow != nil && it.step.Title == m.String()
 	return inYAML || it.handles(m.Name) && !it.isBuiltIn()
+}
+
+// isScript leaves out a daemon-reload, since the tasks that start a unit do that first.
+func isScript(m program.Marker) bool {
+	return !m.IsUpdate() && !m.IsCondition() && !reboots(m) && !isDaemonReload(m) && m.Action.Paid() == ""
 }
 
 func isDaemonReload(m program.Marker) bool {

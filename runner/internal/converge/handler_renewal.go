@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/handlerid"
 )
 
 // A change may only take effect through further work: a task with IfChanged, or a handler's script. If a run is
@@ -23,13 +24,12 @@ func (it *item) renewHandlers() {
 		return
 	}
 	all := h.workInOrder()
-	position := max(0, slices.IndexFunc(all, func(other *item) bool { return other == it || other.step == it.ofFlow }))
+	position := it.positionIn(all)
 	place := position
 	if isFlushedInYAML { // that goes through the handlers in the order of their next places
 		place = placeAfter(all, position, own.Name)
 	}
-	hasEarlierPlace := slices.ContainsFunc(all[:position], func(other *item) bool { return other.removesMarkerOf(own.Name) })
-	wasPending = wasPending && !hasEarlierPlace && !h.handlers.completed[own.Name]
+	wasPending = h.staysPendingAfter(all[:position], own.Name)
 	recorded := causeAmong(all, own.Name, origin)
 	for i, cause := range all[:position] {
 		if !cause.notifies(own.Name) {
@@ -40,20 +40,101 @@ func (it *item) renewHandlers() {
 			if m.IsUpdate() || m.IsCondition() || it.notifies(m.Name) || !comesLater {
 				continue
 			}
-			// A marker only names the first of its causes. Another may have changed too, but a reboot is not repeated on that guess.
 			handlerOrigin, handlerWasPending := h.handlers.origins[m.Name]
+			if handlerOrigin.Rolling && !h.rollsHandler(it.stage, m.Name) && h.staysPendingAfter(all[:position], m.Name) {
+				continue // it would no longer wait for its rolling update
+			}
+			// A marker only names the first of its causes. Another may have changed too, but a reboot is not repeated on that guess.
 			mayHaveChanged := !reboots(m) || i == recorded || i == causeAmong(all, m.Name, handlerOrigin)
 			bothWerePending := wasPending && handlerWasPending && mayHaveChanged
 			// A run in between may have done the handler, and failed before the work.
-			mayHaveRunEarly := wasPending && i == recorded && !it.handled && !reboots(m) && wouldRunHandler(all[:i], m.Name)
+			wasNotified := i == recorded || h.handlers.follows(own.Name, m)
+			mayHaveRunEarly := wasPending && wasNotified && it.mayRenewAfter(all[:i], m)
 			mayHaveStarted := cause.result.Changed && it.invalidatesEarlierStart(m)
 			if bothWerePending || mayHaveRunEarly || mayHaveStarted {
-				m.Origin = cause.originOf(m)
-				it.notify = append(it.notify, m)
-				it.renews = append(it.renews, m.Name)
+				it.renew(m, cause.originOf(m))
 			}
 		}
 	}
+	if wasPending && it.when == nil {
+		it.renewFollowers(own.Name, all, position)
+	}
+}
+
+// renewFollowers is for a pending script, which may run before its cause, or before that is even known.
+// Of the handlers that its marker lists, it renews those that may have run already.
+func (it *item) renewFollowers(own string, all []*item, position int) {
+	handlers := &it.host.handlers
+	for _, place := range all {
+		m := place.placeMarker()
+		if m == nil || !handlers.follows(own, *m) || it.notifies(m.Name) || !it.mayRenewAfter(all[:position], *m) {
+			continue
+		}
+		if it.host.staysPendingAfter(all[:position], m.Name) {
+			continue // it would no longer wait for its cause
+		}
+		origin := handlers.origins[own]
+		cause := slices.IndexFunc(all, func(other *item) bool { return other.notifies(own) && other.notifies(m.Name) })
+		if cause >= 0 {
+			origin = all[cause].originOf(*m)
+		}
+		it.renew(*m, origin)
+	}
+}
+
+// mayRenewAfter reports whether a handler has to come back if it is gone, since one of the items may have run it
+// in an earlier run. Work that may fail and stay pending without stopping the run would renew it in every run.
+func (it *item) mayRenewAfter(earlier []*item, m program.Marker) bool {
+	mayStayPending := it.handled && (it.when == nil || !it.step.IgnoreFailure)
+	return !mayStayPending && !reboots(m) && wouldRunHandler(earlier, m.Name)
+}
+
+func (it *item) renew(m program.Marker, origin program.Origin) {
+	m.Origin = origin
+	it.notify = append(it.notify, m)
+	it.renews = append(it.renews, m.Name)
+}
+
+// noteFollowers makes the markers of the work that the item's change needs list the handlers that follow that work.
+// The origin is not enough, since it only names the first cause. The notes add up, as each cause rewrites the marker.
+func (it *item) noteFollowers() {
+	p := &it.host.handlers
+	markers := slices.DeleteFunc(slices.Clone(it.notify), func(m program.Marker) bool { return m.Action == nil || m.IsUpdate() })
+	for _, work := range markers {
+		if !work.IsCondition() && !isScript(work) {
+			continue
+		}
+		for _, m := range markers {
+			note := handlerid.Then(m)
+			if m.Name != work.Name && !m.IsCondition() && !slices.Contains(p.thenAdded[work.Name], note) && it.reachesFirst(work, m) {
+				set(&p.thenAdded, work.Name, append(p.thenAdded[work.Name], note))
+			}
+		}
+	}
+}
+
+// reachesFirst reports whether the item is followed by a place of one marker before any of another.
+func (it *item) reachesFirst(first, second program.Marker) bool {
+	all := it.host.workInOrder()
+	for _, other := range all[it.positionIn(all):] {
+		if other.isPlaceOf(first.Name) {
+			return true
+		}
+		if other.isPlaceOf(second.Name) && !other.lazy {
+			break
+		}
+	}
+	return false
+}
+
+// positionIn returns the index of the item, or of the flow that has added it.
+func (it *item) positionIn(all []*item) int {
+	return max(0, slices.IndexFunc(all, func(other *item) bool { return other == it || other.step == it.ofFlow }))
+}
+
+// follows reports whether an earlier run has noted that a handler has to follow some pending work.
+func (p *pendingHandlers) follows(work string, m program.Marker) bool {
+	return slices.Contains(p.thenFound[work], handlerid.Then(m))
 }
 
 // invalidatesEarlierStart reports whether the item is a handler's script that has to refresh the timestamp of another
@@ -88,11 +169,33 @@ func (it *item) workMarker() *program.Marker {
 	if it.when != nil {
 		return it.when.marker()
 	}
-	m := it.placeMarker()
-	if m == nil || !it.runsScriptOf(*m) {
+	place := it.placeInRecipe()
+	m := place.placeMarker()
+	if m == nil || !place.runsScriptOf(*m) {
 		return nil
 	}
 	return m
+}
+
+// placeInRecipe returns the item, unless that is a step of a pending handler in YAML, which has no marker of its own.
+func (it *item) placeInRecipe() *item {
+	_, wasPending := it.host.handlers.origins[it.step.Title]
+	if !wasPending || !it.step.Handles || it.marker() != nil {
+		return it
+	}
+	for _, place := range it.host.workInOrder() {
+		if place.isPlaceOf(it.step.Title) {
+			return place
+		}
+	}
+	return it
+}
+
+// staysPendingAfter reports whether an earlier run has left a marker that is still there after the items.
+func (h *Host) staysPendingAfter(items []*item, marker string) bool {
+	_, wasPending := h.handlers.origins[marker]
+	isRemoved := slices.ContainsFunc(items, func(it *item) bool { return it.removesMarkerOf(marker) })
+	return wasPending && !isRemoved && !h.handlers.completed[marker]
 }
 
 // removesMarkerOf reports whether the item is a place that removes a handler's marker, even if it has yet to run.
