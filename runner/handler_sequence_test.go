@@ -273,6 +273,16 @@ func TestRestartThatHasRunEarlyStillFollowsTheMigration(t *testing.T) {
 	}
 }
 
+// The restart runs and removes its marker while its cause is not known yet.
+func TestRestartBeforeAResultStillFollowsTheMigration(t *testing.T) {
+	t.Parallel()
+	for _, handler := range []string{"Go", "timed"} {
+		r := deployment{handler: handler, early: "flush", migration: "handler", cause: "after a result", extra: "flush before"}
+		r.settings = []string{"code"}
+		r.try(t, attempt{"code", "after"}, attempt{})
+	}
+}
+
 func TestNoSequenceOfFailuresLosesARestart(t *testing.T) {
 	t.Parallel()
 	random := soak.Random(t)

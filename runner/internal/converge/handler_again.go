@@ -22,7 +22,7 @@ const (
 // pendingWorkAhead returns the work that follows the item, if that is a place of a pending handler. The result
 // stays the same once the work is done.
 func (it *item) pendingWorkAhead() pendingWork {
-	if it.workAhead == noWork {
+	if it.workAhead == noWork && !it.result.Changed { // a cause may only become known after the marker is gone
 		it.workAhead = it.findPendingWork()
 	}
 	return it.workAhead
