@@ -61,12 +61,15 @@ func (t *tallying) addWork(h *Host, work []Work) {
 	}
 }
 
-// addLikelyWork calls only a function that neither keeps nor reads anything, since its play may run.
+// addLikelyWork calls a function only if the source shows that it keeps nothing and reads no file, since its play may run.
 func (t *tallying) addLikelyWork(h *Host, b *branch) {
 	if !t.previews || !b.keepsNothing || h.frame != nil || h.play.sourceOf(b).MayRead {
 		return
 	}
-	defer func() { _ = recover() }() // the function may need real output
+	secrets := h.play.Secrets
+	h.play.Secrets = nil // a made-up result must not generate one
+	defer func() { h.play.Secrets = secrets }()
+	defer func() { _ = recover() }() // the function may need real output, or a secret
 	for _, r := range []Result{{Changed: true}, {}} {
 		work, _, _ := h.expand(b, r, nil)                                                   // the run reports an error that is real
 		t.addWork(h, slices.DeleteFunc(work, func(w Work) bool { return w.branch != nil })) // those may nest without end

@@ -1,6 +1,7 @@
 package runner_test
 
 import (
+	"context"
 	"crypto/sha256"
 	"fmt"
 	"math/rand/v2"
@@ -324,5 +325,27 @@ func TestResultBesideAMissingFileIsNoState(t *testing.T) {
 	_, err := runner.New(inv, runner.Options{}).Apply(t.Context(), recipe(build))
 	if err != nil || clientOut(inv) != "one" {
 		t.Errorf("the host has %q; error: %v", clientOut(inv), err)
+	}
+}
+
+func TestMadeUpResultOfAStrictRunGeneratesNoSecret(t *testing.T) {
+	t.Parallel()
+	vault := clientVault(func(_ context.Context, name string, _ bool) (string, error) {
+		t.Errorf("the run has asked for the secret %s", name)
+		return "generated", nil
+	})
+	build := func(p *recipes.Play) error {
+		return p.On("web", asRole(func(h *recipes.Host) {
+			h.After(h.Task(command.Read{Name: "database", Script: "printf external"}), func(h *recipes.Host, r recipes.Result) error {
+				if r.Stdout != "external" {
+					h.Do(file.Content{Path: h.Connection.State + "/out", Body: p.Password("db").Reveal()})
+				}
+				return nil
+			})
+		}))
+	}
+	_, err := runner.New(clientHosts(t, strictWeb), runner.Options{Secrets: vault}).Apply(t.Context(), recipe(build))
+	if err != nil {
+		t.Error(err)
 	}
 }
