@@ -143,3 +143,15 @@ func TestTypedActionOwnsTheMarkerOfItsModule(t *testing.T) {
 		}
 	}
 }
+
+// Hosts store this note, so its form may not change.
+func TestNoteOfAFollower(t *testing.T) {
+	const stored = "then 1 to-restart+app"
+	if got := handlerid.Then(program.Marker{Name: "restart app"}); got != stored {
+		t.Errorf("got %q, want %q", got, stored)
+	}
+	values := handlerid.Values(program.Record{Notes: []string{stored}})
+	if !handlerid.IsThen(stored) || len(values) > 0 {
+		t.Errorf("it counts as a playbook's values: %q", values)
+	}
+}

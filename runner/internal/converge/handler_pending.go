@@ -41,8 +41,7 @@ type pendingHandlers struct {
 	removed   map[string]bool             // markers that [pendingHandlers.removalAfter] has removed
 
 	origins   map[string]program.Origin // of the markers of earlier runs, by name, even once they are rewritten or removed
-	thenFound map[string][]string       // their notes from [handlerid.Then], likewise
-	thenAdded map[string][]string       // see [item.noteFollowers]
+	followers map[string]followers      // by the name of a marker
 	completed map[string]bool           // the names of those whose work a flow has done or planned
 	firstBoot string                    // the boot ID at the first listing
 
@@ -169,9 +168,7 @@ func (p *pendingHandlers) addUnclaimed(r program.Record) {
 
 func (p *pendingHandlers) noteFound(r program.Record) {
 	for _, note := range r.Notes {
-		if handlerid.IsThen(note) {
-			set(&p.thenFound, r.Name, append(p.thenFound[r.Name], note))
-		}
+		set(&p.followers, r.Name, p.followers[r.Name].withFound(note))
 	}
 	r.Notes = slices.Concat(p.found[r.Name].Notes, r.Notes)
 	set(&p.found, r.Name, r)
@@ -253,7 +250,7 @@ func (p *pendingHandlers) toWrite(markers []program.Marker) []program.Marker {
 
 func (p *pendingHandlers) withNotes(m program.Marker) program.Marker {
 	owners := slices.DeleteFunc(slices.Clone(p.found[m.Name].Notes), func(note string) bool { return !handlerid.IsNote(note) })
-	return program.WithNotes(p.withID(m), slices.Concat(owners, p.unclaimed[m.File()].Notes, p.thenFound[m.Name], p.thenAdded[m.Name]))
+	return program.WithNotes(p.withID(m), slices.Concat(owners, p.unclaimed[m.File()].Notes, p.followers[m.Name].notes))
 }
 
 // labelLeftover says in an event that its task is done for the record of an earlier run, which may be nil.

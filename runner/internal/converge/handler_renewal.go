@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/program/handlerid"
 )
 
 // A change may only take effect through further work: a task with IfChanged, or a handler's script. If a run is
@@ -41,8 +40,9 @@ func (it *item) renewHandlers() {
 				continue
 			}
 			handlerOrigin, handlerWasPending := h.handlers.origins[m.Name]
-			if handlerOrigin.Rolling && !h.rollsHandler(it.stage, m.Name) && h.staysPendingAfter(all[:position], m.Name) {
-				continue // it would no longer wait for its rolling update
+			awaitsUpdate := handlerOrigin.Rolling && !h.rollsHandler(it.stage, m.Name) && h.staysPendingAfter(all[:position], m.Name)
+			if awaitsUpdate && !goesByTime(m.Action) { // otherwise it needs a new timestamp, or an earlier start would count
+				continue
 			}
 			// A marker only names the first of its causes. Another may have changed too, but a reboot is not repeated on that guess.
 			mayHaveChanged := !reboots(m) || i == recorded || i == causeAmong(all, m.Name, handlerOrigin)
@@ -70,8 +70,9 @@ func (it *item) renewFollowers(own string, all []*item, position int) {
 		if m == nil || !handlers.follows(own, *m) || it.notifies(m.Name) || !it.mayRenewAfter(all[:position], *m) {
 			continue
 		}
-		if it.host.staysPendingAfter(all[:position], m.Name) {
-			continue // it would no longer wait for its cause
+		isRolling := slices.ContainsFunc(it.host.parts, func(p *Part) bool { return it.host.rollsHandler(p.Stage, m.Name) })
+		if isRolling || it.host.staysPendingAfter(all[:position], m.Name) {
+			continue // it would no longer wait for its rolling update, or for its cause
 		}
 		origin := handlers.origins[own]
 		cause := slices.IndexFunc(all, func(other *item) bool { return other.notifies(own) && other.notifies(m.Name) })
@@ -95,47 +96,13 @@ func (it *item) renew(m program.Marker, origin program.Origin) {
 	it.renews = append(it.renews, m.Name)
 }
 
-// noteFollowers makes the markers of the work that the item's change needs list the handlers that follow that work.
-// The origin is not enough, since it only names the first cause. The notes add up, as each cause rewrites the marker.
-func (it *item) noteFollowers() {
-	p := &it.host.handlers
-	markers := slices.DeleteFunc(slices.Clone(it.notify), func(m program.Marker) bool { return m.Action == nil || m.IsUpdate() })
-	for _, work := range markers {
-		if !work.IsCondition() && !isScript(work) {
-			continue
-		}
-		for _, m := range markers {
-			note := handlerid.Then(m)
-			if m.Name != work.Name && !m.IsCondition() && !slices.Contains(p.thenAdded[work.Name], note) && it.reachesFirst(work, m) {
-				set(&p.thenAdded, work.Name, append(p.thenAdded[work.Name], note))
-			}
-		}
-	}
-}
-
-// reachesFirst reports whether the item is followed by a place of one marker before any of another.
-func (it *item) reachesFirst(first, second program.Marker) bool {
-	all := it.host.workInOrder()
-	for _, other := range all[it.positionIn(all):] {
-		if other.isPlaceOf(first.Name) {
-			return true
-		}
-		if other.isPlaceOf(second.Name) && !other.lazy {
-			break
-		}
-	}
-	return false
-}
-
 // positionIn returns the index of the item, or of the flow that has added it.
 func (it *item) positionIn(all []*item) int {
-	return max(0, slices.IndexFunc(all, func(other *item) bool { return other == it || other.step == it.ofFlow }))
+	return max(0, slices.IndexFunc(all, it.isPartOf))
 }
 
-// follows reports whether an earlier run has noted that a handler has to follow some pending work.
-func (p *pendingHandlers) follows(work string, m program.Marker) bool {
-	return slices.Contains(p.thenFound[work], handlerid.Then(m))
-}
+// isPartOf reports whether another item is this one, or the flow that has added it.
+func (it *item) isPartOf(other *item) bool { return other == it || other.step == it.ofFlow }
 
 // invalidatesEarlierStart reports whether the item is a handler's script that has to refresh the timestamp of another
 // handler's marker. Otherwise a restart or a reboot from before the script would satisfy that handler.
