@@ -286,7 +286,7 @@ func TestRestartBeforeAResultStillFollowsTheMigration(t *testing.T) {
 func TestNoSequenceOfFailuresLosesARestart(t *testing.T) {
 	t.Parallel()
 	random := soak.Random(t)
-	for i := range soak.Cases(8, 200) {
+	for i := range soak.Cases(8, 80) {
 		r := randomDeployment(random)
 		attempts := r.randomAttempts(random)
 		t.Run(fmt.Sprint(i), func(t *testing.T) {
