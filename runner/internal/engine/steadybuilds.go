@@ -87,8 +87,8 @@ func (b *builder) hasUncomparedWork(play *recipes.Play) bool {
 	return len(b.facts) > 0 && lastGoStage(play) >= len(b.done)
 }
 
-// stateCheck looks for state in a play that is about to run. Its own builds do not run, so state that it misses is
-// no worse for them.
+// stateCheck looks for state in a play that is about to run. Its builds advance any state that it misses, so
+// the play from before them runs, where that is possible.
 type stateCheck struct {
 	*builder
 	ctx      context.Context
