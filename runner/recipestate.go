@@ -71,7 +71,8 @@ func (j *Job) compareWork(ctx context.Context, first, second buildstate.Tally) e
 	}
 	found, err := buildstate.Comparison{
 		First: first, Second: second, Build: build,
-		MayBeEdited: s.mayBeEdited, Unfinished: len(j.play.Needs()) > 0, Strict: j.request.refuses(warning.BuildState),
+		MayBeEdited: s.mayBeEdited, Unfinished: len(j.play.Needs()) > 0,
+		Strict: func() bool { return j.request.refuses(warning.BuildState) },
 	}.Difference()
 	switch {
 	case found == nil:

@@ -48,7 +48,7 @@ func rareItem(n int) Tally {
 }
 
 func TestDifference(t *testing.T) {
-	unfinished, strict := Comparison{Unfinished: true}, Comparison{Strict: true}
+	unfinished, strict := Comparison{Unfinished: true}, Comparison{Strict: func() bool { return true }}
 	started := time.Now().Unix()
 	for name, c := range map[string]struct {
 		build     func(n int) Tally // from 1

@@ -44,9 +44,9 @@ type Comparison struct {
 	// at another item, so any difference may be chance.
 	Unfinished bool
 
-	// Strict says that any difference fails the run. Only then are counters looked for, since the builds that
-	// confirm one would change the numbers that the hosts get.
-	Strict bool
+	// Strict reports whether any difference fails the run; nil means no. Only then are counters looked for, since
+	// the builds that confirm one would change the numbers that the hosts get.
+	Strict func() bool
 
 	Build func() (Tally, error) // makes one more
 }
@@ -54,7 +54,7 @@ type Comparison struct {
 // Difference returns the worst, or nil. It builds only if it has to confirm one, since each build adds to the state.
 func (c Comparison) Difference() (*Difference, error) {
 	found, err := c.gainOrLoss()
-	if found != nil || err != nil || !c.Strict {
+	if found != nil || err != nil || c.Strict == nil {
 		return found, err
 	}
 	return c.counter()
@@ -161,6 +161,9 @@ func (c Comparison) counter() (*Difference, error) {
 			suspects = append(suspects, l)
 			directions[l.key()] = direction
 		}
+	}
+	if len(suspects) == 0 || !c.Strict() {
+		return nil, nil
 	}
 	left, _, _, err := c.follow(suspects, builds, func(then, now Line) bool {
 		_, direction := replacementOf(then, now)

@@ -130,6 +130,9 @@ func (b *builder) traceUnseenWrites() {
 	if s.traced || s.warned || !s.FoundNothing() || program.OutlineOf(s.running.Context()).Overwrites() {
 		return
 	}
+	if !b.changesLocalFiles(s.running) { // a simulation may run in a synctest bubble, where a trace is fatal
+		return
+	}
 	if varies, _ := b.variation(); !varies {
 		return
 	}

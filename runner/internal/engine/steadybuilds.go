@@ -28,7 +28,7 @@ type baseline struct {
 // its functions of After read.
 func (b *builder) newBaseline(play *recipes.Play) *baseline {
 	first := &baseline{play, sync.OnceValue(func() buildstate.Tally { return tallyOf(play) })}
-	if b.isStrict() && b.hasUncomparedWork(play) {
+	if b.hasUncomparedWork(play) && b.isStrict() {
 		first.work()
 	}
 	return first
@@ -122,7 +122,7 @@ func (c *stateCheck) compareWith(first *baseline) (err error) {
 	}
 	found, err := buildstate.Comparison{
 		First: first.work(), Second: tallyOf(second), Build: c.anotherTally,
-		MayBeEdited: first == c.first.withFiles, Unfinished: len(first.Needs())+len(second.Needs()) > 0, Strict: c.isStrict(),
+		MayBeEdited: first == c.first.withFiles, Unfinished: len(first.Needs())+len(second.Needs()) > 0, Strict: c.isStrict,
 	}.Difference()
 	if found == nil {
 		return err
