@@ -27,11 +27,11 @@ const patience = time.Second
 
 // Observer records traces. The zero value is ready.
 type Observer struct {
-	blocked bool // by another trace, so it does not wait again
+	blocked bool // it could not start a trace, so it does not wait again
 }
 
 // Observe calls a function, and returns what any goroutine has done meanwhile through package os. If another
-// trace goes on for too long, it cannot tell, and returns [Lists].
+// trace goes on for too long, or within a test of package synctest, it cannot tell, and returns [Lists].
 func (o *Observer) Observe(fn func()) Kind {
 	var buffer bytes.Buffer
 	o.start(&buffer)
@@ -47,6 +47,10 @@ func (o *Observer) Observe(fn func()) Kind {
 }
 
 func (o *Observer) start(w io.Writer) {
+	if inSynctest() { // a trace would be a fatal error
+		o.blocked = true
+		return
+	}
 	end := time.Now().Add(patience)
 	err := trace.Start(w)
 	for err != nil && !o.blocked && time.Now().Before(end) {
@@ -54,6 +58,12 @@ func (o *Observer) start(w io.Writer) {
 		err = trace.Start(w)
 	}
 	o.blocked = err != nil
+}
+
+// inSynctest goes by the fake clock of package synctest, which has no monotonic reading.
+func inSynctest() bool {
+	now := time.Now()
+	return now == now.Round(0)
 }
 
 func kindIn(recorded []byte) Kind {

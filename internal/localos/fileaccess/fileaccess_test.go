@@ -10,6 +10,7 @@ import (
 	"runtime/trace"
 	"sync"
 	"testing"
+	"testing/synctest"
 )
 
 func TestObserve(t *testing.T) {
@@ -59,6 +60,16 @@ func TestObserveBesideAnotherTrace(t *testing.T) {
 	if got != Lists || !called || !trace.IsEnabled() {
 		t.Errorf("got %v; called: %v; still tracing: %v", got, called, trace.IsEnabled())
 	}
+}
+
+func TestNoTraceStartsInSynctest(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		called := false
+		got := new(Observer).Observe(func() { called = true })
+		if recording := new(Observer).Record(); got != Lists || !called || recording != nil {
+			t.Errorf("got %v and %v; called: %v", got, recording, called)
+		}
+	})
 }
 
 func TestObserveStopsAfterAPanic(t *testing.T) {

@@ -70,7 +70,7 @@ type Recording struct {
 	err   error
 }
 
-// Record starts a trace, and [Recording.Stop] must follow. It returns nil if another trace goes on for too long.
+// Record starts a trace, and [Recording.Stop] must follow. It returns nil if it cannot; see [Observer.Observe].
 func (o *Observer) Record() *Recording {
 	from, to := io.Pipe()
 	o.start(to)

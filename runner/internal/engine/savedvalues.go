@@ -68,12 +68,16 @@ func (b *builder) hosts() buildwrites.Hosts {
 
 // namesFile reports whether a step has the path, or is a script with the file's name.
 func namesFile(s stepid.Step, path string) bool {
+	if slices.Contains(s.Texts, path) {
+		return true
+	}
 	task, _ := s.FileUse.Task.(tasks.Task)
-	isScript := task != nil && localuse.IsScript(task)
+	if task == nil || !localuse.IsScript(task) {
+		return false
+	}
 	isSeparator := func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune("/\"'`<>|&;()=@:", r) }
-	return slices.ContainsFunc(s.Texts, func(text string) bool {
-		return text == path || isScript && slices.Contains(strings.FieldsFunc(text, isSeparator), filepath.Base(path))
-	})
+	words := strings.FieldsFunc(strings.Join(s.Texts, " "), isSeparator)
+	return slices.Contains(words, filepath.Base(path))
 }
 
 // stepsThatRan includes those that functions of After have added.
@@ -130,7 +134,7 @@ func (b *builder) traceUnseenWrites() {
 	if s.traced || s.warned || !s.FoundNothing() || program.OutlineOf(s.running.Context()).Overwrites() {
 		return
 	}
-	if !b.changesLocalFiles(s.running) { // a simulation may run in a synctest bubble, where a trace is fatal
+	if !b.changesLocalFiles(s.running) {
 		return
 	}
 	if varies, _ := b.variation(); !varies {
