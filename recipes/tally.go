@@ -69,13 +69,9 @@ func (t *tallying) addLikelyWork(h *Host, b *branch) {
 	secrets := h.play.Secrets
 	h.play.Secrets = nil // a made-up result must not generate one
 	defer func() { h.play.Secrets = secrets }()
-	defer func() { _ = recover() }() // the function may need real output, or a secret
 
 	isNested := func(w Work) bool { return w.branch != nil } // those may go on without end
-	for _, r := range []Result{{Changed: true}, {}} {
-		work, _, _ := h.expand(b, r, nil) // the run reports an error that is real
-		t.addWork(h, slices.DeleteFunc(work, isNested))
-	}
+	t.addWork(h, slices.DeleteFunc(h.likelyWork(b), isNested))
 }
 
 func (t *tallying) addStep(h *Host, w Work) {
