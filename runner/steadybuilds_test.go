@@ -155,6 +155,75 @@ func TestOtherRunsReachSuchStateOnlyOnce(t *testing.T) {
 	}
 }
 
+func TestAnyRunFindsAListThatEarlierBuildsHaveFilled(t *testing.T) {
+	t.Parallel()
+	hasFact := func(p *recipes.Play) (known bool) {
+		p.Stage("facts", p.Inventory.Hosts(), asRole(func(h *recipes.Host) { _, known = facts.Architecture().Of(h) }))
+		return known
+	}
+	hasResult := func(p *recipes.Play) bool {
+		_, known := ask(p, "one")
+		return known
+	}
+	always := func(*recipes.Play) bool { return true }
+	uses := map[string]func(*recipes.Host, []string){
+		"lines": func(h *recipes.Host, rows []string) { writeOut(h, strings.Join(rows, "\n")) },
+		"scripts": func(h *recipes.Host, rows []string) {
+			for _, row := range rows {
+				h.Task(command.Run{Name: "add " + row, Script: sh.Script("echo " + row + " >>" + sh.Quote(h.Connection.State+"/out"))})
+			}
+		},
+	}
+	for place, c := range map[string]struct{ adds, uses func(*recipes.Play) bool }{
+		"before a fact":               {always, hasFact},
+		"before a result":             {always, hasResult},
+		"between a fact and a result": {hasFact, hasResult},
+	} {
+		for name, use := range uses {
+			for _, resets := range []bool{false, true} {
+				var rows []string
+				build := func(p *recipes.Play) error {
+					if resets {
+						rows = nil
+					}
+					if !c.adds(p) {
+						return nil
+					}
+					rows = append(rows, "web")
+					if !c.uses(p) {
+						return nil
+					}
+					return p.On("web", asRole(func(h *recipes.Host) { use(h, rows) }))
+				}
+				inv := clientHosts(t, "web")
+				_, err := runner.New(inv, runner.Options{}).Apply(t.Context(), recipe(build))
+				stops := strings.Contains(fmt.Sprint(err), "steadybuilds_test.go:") && clientOut(inv) == ""
+				succeeds := err == nil && strings.TrimSpace(clientOut(inv)) == "web"
+				if resets && !succeeds || !resets && !stops {
+					t.Errorf("%s %s, resets %t: the host has %q; error: %v", name, place, resets, clientOut(inv), err)
+				}
+			}
+		}
+	}
+}
+
+func TestDeliberateRepeatsDoNotExposeOtherState(t *testing.T) {
+	t.Parallel()
+	inv, text := clientHosts(t, "web"), hiddenStates()["a list"].start()
+	build := func(p *recipes.Play) error {
+		return p.On("web", asRole(func(h *recipes.Host) {
+			h.Task(command.Read{Name: "repeat", Script: "true; true; true"})
+			if _, known := facts.Architecture().Of(h); known {
+				writeOut(h, text("one"))
+			}
+		}))
+	}
+	result, err := runner.New(inv, runner.Options{}).Apply(t.Context(), recipe(build))
+	if err != nil || len(result.Warnings) > 0 || clientOut(inv) != "one" {
+		t.Errorf("the host has %q; warnings: %q; error: %v", clientOut(inv), result.Warnings, err)
+	}
+}
+
 // A function of After makes an apply build twice, so the repetition would be hrun's own doing.
 func TestAnyRunFindsStateThatItHasToReachTwice(t *testing.T) {
 	t.Parallel()

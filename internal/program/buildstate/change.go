@@ -40,8 +40,8 @@ func changeOf(then, now Line) change {
 }
 
 // replacementOf looks at the first host on which some words have replaced others, apart from the present time. It
-// returns the least old word, and whether the least new one is greater (+1) or less (-1). Direction is 0 if there
-// is no such host.
+// returns the least old word, and whether the least new one is greater (+1) or less (-1). Direction is 0 if no word
+// has been replaced.
 func replacementOf(then, now Line) (old string, direction int) {
 	if then.Steps != now.Steps {
 		return "", 0

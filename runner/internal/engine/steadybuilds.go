@@ -15,8 +15,8 @@ import (
 // A job compares its first two builds, but those lack the work that needs a fact or a result.
 //
 // Invariant: a build that runs is the first with its facts and results, or has been compared with that one. A strict
-// run always makes a second. Other runs make none for this purpose, since a recipe that keeps state may be right as
-// long as that part of it runs only once.
+// run always makes a second. Other runs make one only if the first already repeats itself, since a recipe that keeps
+// state may be right as long as that part of it runs only once.
 
 // baseline is a build that later ones are compared with.
 type baseline struct {
@@ -112,7 +112,7 @@ func (c *stateCheck) compareWithBaselines() error {
 func (c *stateCheck) compareWith(first *baseline) (err error) {
 	second := c.play
 	if second == first.Play && !c.isStrict() {
-		return nil
+		return c.checkRepeats(first)
 	}
 	if second == first.Play {
 		second, err = c.anotherPlay()
@@ -124,11 +124,28 @@ func (c *stateCheck) compareWith(first *baseline) (err error) {
 		First: first.work(), Second: tallyOf(second), Build: c.anotherTally,
 		MayBeEdited: first == c.first.withFiles, Unfinished: len(first.Needs())+len(second.Needs()) > 0, Strict: c.isStrict,
 	}.Difference()
-	if found == nil {
-		return err
+	return cmp.Or(err, c.report(found, first.Play, second))
+}
+
+// checkRepeats leaves out a play with late functions, since those would see what further builds add. An apply
+// builds such a play twice anyway.
+func (c *stateCheck) checkRepeats(only *baseline) error {
+	outline := program.OutlineOf(only.Context())
+	if outline.Hides() || !outline.HasUserCode() {
+		return nil
 	}
-	c.run.events.Mask.AddPlay(first.Play) // the message names one of their tasks
-	c.run.events.Mask.AddPlay(second)
+	found, err := buildstate.Comparison{Second: only.work(), Build: c.anotherTally, Unfinished: len(only.Needs()) > 0}.Repetition()
+	return cmp.Or(err, c.report(found, only.Play))
+}
+
+// report returns an error for a difference that is certain, and warns of any other. Found may be nil.
+func (c *stateCheck) report(found *buildstate.Difference, in ...*recipes.Play) error {
+	if found == nil {
+		return nil
+	}
+	for _, play := range in {
+		c.run.events.Mask.AddPlay(play) // the message names one of its tasks
+	}
 	if found.Certain {
 		return errors.New(found.String())
 	}
