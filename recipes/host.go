@@ -1,6 +1,7 @@
 package recipes
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -142,7 +143,11 @@ func (h *Host) Do(ts ...tasks.Task) {
 
 // DoThen is like [Host.Do] for one task, which notifies the handlers if it changes the host.
 func (h *Host) DoThen(t tasks.Task, notify ...*Handler) {
-	h.add(Work{Task: t, Notify: notify, caller: program.CallSite()})
+	caller := program.CallSite()
+	if _, isDeferred := t.(Deferred); isDeferred && caller.Package() == factsPackage {
+		caller = cmp.Or(program.UserSite(), caller) // the function of facts.Use is the user's, and so is its task
+	}
+	h.add(Work{Task: t, Notify: notify, caller: caller})
 }
 
 // add appends work, unless the host has it already.

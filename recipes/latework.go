@@ -9,6 +9,8 @@ import (
 	"github.com/hrun-dev/hrun/internal/program/latework"
 )
 
+const factsPackage = program.Module + "recipes/facts"
+
 // noteFunction keeps a prune from removing what the function of some work may manage for another result. It is
 // called when work is added, since a filter may remove that, and when it is lowered, since not all work is added
 // through its host, which may be nil.
@@ -31,5 +33,5 @@ func (w Work) hasUserMake() bool {
 		return false
 	}
 	name := runtime.FuncForPC(reflect.ValueOf(d.Make).Pointer()).Name()
-	return w.wrapsUserMake || !program.IsOwn(name) || strings.HasPrefix(name, program.Module+"recipes/facts.")
+	return w.wrapsUserMake || !program.IsOwn(name) || strings.HasPrefix(name, factsPackage+".")
 }

@@ -38,17 +38,13 @@ func (h *Host) watchShared(w Work) {
 	if !h.building || w.branch == nil && !isDeferred {
 		return
 	}
-	caller := w.caller
-	if caller.Package() == reflect.TypeFor[Host]().PkgPath()+"/facts" {
-		caller = program.UserSite()
-	}
-	if caller.InHrun() {
+	if w.caller.InHrun() {
 		return
 	}
-	file, line := caller.Position()
+	file, line := w.caller.Position()
 	read := h.play.sourceFile(file).shared[line]
-	h.watchVariable(read, caller)
-	h.watchFields(read, caller)
+	h.watchVariable(read, w.caller)
+	h.watchFields(read, w.caller)
 }
 
 // watchVariable goes by the source alone, since the value of a variable cannot be read.

@@ -15,6 +15,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/dev/soak"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/facts"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -69,6 +70,9 @@ func TestReadOrderDecidesTheResult(t *testing.T) {
 		"chosen,second stage,late,added,stages":   kept,
 		"plain,script,late,text,Always":           kept,
 		"plain,script,late,removed,After":         kept,
+		"plain,script,late,text,Use":              "is out of date",
+		"rebuilt,script,late,text,Use":            "",
+		"rebuilt,script,early,text,Use":           early,
 		"plain,script,early,added,stages":         early,
 		"rebuilt,script,early,text,once":          early,
 		"rebuilt,script,early,removed,After":      early,
@@ -145,6 +149,9 @@ func waysToUse() map[string]func(*artifact, *recipes.Play, []tasks.Task) {
 			return nil
 		})
 	}
+	withFixedTask := func(work []tasks.Task) []tasks.Task { // a line that adds nothing any more counts as a choice
+		return append(work, command.Read{Name: "fixed", Script: "true"})
+	}
 	return map[string]func(*artifact, *recipes.Play, []tasks.Task){
 		"steps": func(a *artifact, p *recipes.Play, work []tasks.Task) { p.AddError(p.On("web", adding(work...))) },
 		"stages": func(a *artifact, p *recipes.Play, work []tasks.Task) {
@@ -158,6 +165,21 @@ func waysToUse() map[string]func(*artifact, *recipes.Play, []tasks.Task) {
 		"Always": func(a *artifact, p *recipes.Play, work []tasks.Task) {
 			p.AddError(a.onWeb(p, func(h *recipes.Host) {
 				h.Try(adding(command.Read{Name: "try", Script: "true"})).Always(asRole(func(h *recipes.Host) { afterAnswer(h, work) }))
+			}))
+		},
+		"Deferred": func(a *artifact, p *recipes.Play, work []tasks.Task) {
+			p.AddError(a.onWeb(p, func(h *recipes.Host) {
+				for _, t := range withFixedTask(work) {
+					resolve := func([]recipes.Answer) (recipes.Resolved, error) { return recipes.Resolved{Task: t}, nil }
+					h.Do(recipes.Deferred{Name: t.String(), From: []inventory.Host{h.Host}, Source: "true", Make: resolve})
+				}
+			}))
+		},
+		"Use": func(a *artifact, p *recipes.Play, work []tasks.Task) {
+			p.AddError(a.onWeb(p, func(h *recipes.Host) {
+				for _, t := range withFixedTask(work) {
+					facts.Use(h, facts.Architecture(), h.Host, t.String(), func(facts.Machine) (tasks.Task, error) { return t, nil })
+				}
 			}))
 		},
 		"once": func(a *artifact, p *recipes.Play, work []tasks.Task) {

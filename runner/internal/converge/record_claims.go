@@ -281,10 +281,9 @@ func (d *description) leaveOut(h *Host, s *program.Step) {
 }
 
 // leaveOutDeferred doubts all paths, since only the built task has one. Those of the built-in recipes are checks,
-// except in two packages.
+// except in package fetch.
 func (d *description) leaveOutDeferred(s *program.Step) {
-	pkg := s.Caller.Package()
-	if !s.Caller.InHrun() || strings.HasSuffix(pkg, "/recipes/facts") || strings.HasSuffix(pkg, "/recipes/fetch") {
+	if !s.Caller.InHrun() || strings.HasSuffix(s.Caller.Package(), "/recipes/fetch") {
 		d.of.MayManage(effect.Wildcard)
 	}
 }
