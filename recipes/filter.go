@@ -59,6 +59,7 @@ func (f Filter) build(ctx context.Context, known Facts, inv *inventory.Inventory
 	p.paused = pausedbuild.Of(ctx, known)
 	program.OutlineOf(p.ctx).Steps = p.outline
 	program.OutlineOf(p.ctx).Tally = p.tally
+	program.OutlineOf(p.ctx).GrowingVariables = p.growingVariables
 	program.OutlineOf(p.ctx).Hides = p.hides
 	program.OutlineOf(p.ctx).AfterFuncs = p.afterFuncs
 	program.OutlineOf(p.ctx).LocalTasks = p.localTasks

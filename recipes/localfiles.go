@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"os"
 	"path"
 	"regexp"
@@ -257,25 +256,6 @@ var (
 	listing          = lazyregexp.New(`\.(Glob|ReadDir|ReadFile|Open|Walk|WalkDir|Entries)\(`)
 	directoryListing = lazyregexp.New(`(\.Glob|\.ReadDir|\.WalkDir|filepath\.Walk)\(`)
 )
-
-// sourceFiles returns the Go files that add stages or steps. Built-in recipes do not count.
-func (p *Play) sourceFiles() []string {
-	files := map[string]bool{}
-	for caller := range program.OutlineOf(p.Context()).Callers {
-		file, _ := caller.Position()
-		files[file] = !caller.InHrun()
-	}
-	for _, s := range p.Stages {
-		for _, h := range s.Hosts[:min(len(s.Hosts), 1)] {
-			for _, w := range h.Work {
-				file, _ := w.caller.Position()
-				files[file] = !w.caller.InHrun()
-			}
-		}
-	}
-	maps.DeleteFunc(files, func(_ string, own bool) bool { return !own })
-	return slices.Sorted(maps.Keys(files))
-}
 
 // hasSource implements [program.Outline.HasSource].
 func (p *Play) hasSource() bool {

@@ -30,6 +30,29 @@ func (p *Play) readSource(file string) sourceText {
 	return sourceText{name, pkg, program.PerJob(p.Context(), pkg, pkg.read)}
 }
 
+// userCalls returns the places that add stages, or steps for their first hosts. Built-in recipes do not count.
+func (p *Play) userCalls() []program.Caller {
+	calls := maps.Clone(program.OutlineOf(p.Context()).Callers)
+	for _, s := range p.Stages {
+		for _, h := range s.Hosts[:min(len(s.Hosts), 1)] {
+			for _, w := range h.Work {
+				calls[w.caller] = true
+			}
+		}
+	}
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(calls)), program.Caller.InHrun)
+}
+
+// sourceFiles returns the files of the [Play.userCalls].
+func (p *Play) sourceFiles() (files []string) {
+	for _, call := range p.userCalls() {
+		file, _ := call.Position()
+		files = append(files, file)
+	}
+	slices.Sort(files)
+	return slices.Compact(files)
+}
+
 // sourceDirs implements [program.Outline.SourceDirs].
 func (p *Play) sourceDirs() (dirs []string) {
 	for _, file := range p.sourceFiles() {

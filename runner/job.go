@@ -99,6 +99,7 @@ func (c *Client) job(ctx context.Context, preview bool, rs []recipes.Recipe) (*J
 			return nil, q.abort(err)
 		}
 	}
+	j.state.variables = program.OutlineOf(j.play.Context()).GrowingVariables() // between builds, since it reads files
 	if err := j.play.CheckFilter(); err != nil && len(j.play.Needs()) == 0 {
 		return nil, q.abort(err)
 	}
@@ -346,8 +347,8 @@ func (j *Job) build(ctx context.Context, known recipes.Facts) (*recipes.Play, er
 	if err != nil {
 		return nil, err
 	}
-	if j.state.warning != "" {
-		j.play.Warn("%s", j.state.warning)
+	for _, text := range j.state.warnings() {
+		j.play.Warn("%s", text)
 	}
 	return j.play, nil
 }

@@ -18,12 +18,29 @@ type recipeState struct {
 	builds          int
 	first           buildstate.Tally
 	before, between buildstate.Sizes
+	variables       []buildstate.Variable
 
 	mayBeEdited bool // see [buildstate.Comparison]
+	mayUseState bool // the first two builds differ, or lack some work
 
 	// Every later build repeats these.
 	warning string
 	err     error
+}
+
+// warnings returns those of a build.
+func (s *recipeState) warnings() (all []string) {
+	if s.warning != "" {
+		all = append(all, s.warning)
+	}
+	if !s.mayUseState {
+		return all
+	}
+	for _, v := range s.variables {
+		all = append(all, warning.BuildState.Labelf("%s: each call of Build adds to the package variable %s, so tasks may get other values than after one call; %s",
+			v.Place, v.Name, buildstate.Hint))
+	}
+	return all
 }
 
 func (s *recipeState) start(rs []recipes.Recipe) {
@@ -44,20 +61,16 @@ func (j *Job) checkState(ctx context.Context) error {
 	case 2:
 		first, second := s.first, j.tally()
 		s.first = nil
-		j.compareFields(first, second)
+		s.mayUseState = len(j.play.Needs()) > 0 || program.OutlineOf(j.play.Context()).Hides() || !buildstate.Same(first, second)
+		s.compareFields()
 		return j.compareWork(ctx, first, second)
 	}
 	return nil
 }
 
-func (j *Job) compareFields(first, second buildstate.Tally) {
-	s := &j.state
+func (s *recipeState) compareFields() {
 	growing := buildstate.Growing(s.before, s.between, buildstate.SizesOf(s.recipes))
-	if len(growing) == 0 {
-		return
-	}
-	hasUnseenWork := len(j.play.Needs()) > 0 || program.OutlineOf(j.play.Context()).Hides()
-	if hasUnseenWork || !buildstate.Same(first, second) {
+	if len(growing) > 0 && s.mayUseState {
 		s.warning = warning.BuildState.Labelf("each call of Build adds to the recipe's field %s, so tasks may get other values than after one call; %s",
 			strings.Join(growing, " and "), buildstate.Hint)
 	}

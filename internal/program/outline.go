@@ -21,6 +21,8 @@ type Outline struct {
 
 	Tally func() buildstate.Tally
 
+	GrowingVariables func() []buildstate.Variable // that the source of its steps shows
+
 	Recipes []any // as the program has passed them
 
 	Hides func() bool // reports whether a step has [stepid.Step.Late]
@@ -98,6 +100,7 @@ func OutlineOf(ctx context.Context) *Outline {
 			ListedAfter:      func(_, _ string) bool { return false },
 			Steps:            func(int) []stepid.Step { return nil },
 			Omitted:          func(string) []*Step { return nil },
+			GrowingVariables: func() []buildstate.Variable { return nil },
 			Hides:            func() bool { return false },
 			HasUserCode:      func() bool { return false },
 			HasSource:        func() bool { return false },

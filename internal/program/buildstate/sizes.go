@@ -11,6 +11,12 @@ import (
 // The first two builds lack the tasks that need a fact or a result, and a counter looks like a random number. So
 // the fields of a recipe are compared too, though they cannot show whether a task uses them.
 
+// Variable is a package variable that each build adds to. Unlike a field, only the source shows it.
+type Variable struct {
+	Name  string
+	Place string // of the addition
+}
+
 // Sizes has the lengths of the lists and texts, and the integers, in the fields of some recipes.
 type Sizes map[field]int64
 
