@@ -70,7 +70,7 @@ func (s *Stage) SetReadOnly(readOnly bool) { s.Survey = readOnly }
 //
 // Deprecated: Use [Host.Task] with [Step.On].
 func (h *Host) DoOn(other inventory.Host, t tasks.Task, notify ...*Handler) {
-	h.DoThen(Delegated{other, t}, notify...)
+	h.add(Work{Task: Delegated{other, t}, Notify: notify, caller: program.CallSite()})
 }
 
 // DoWithin is like [Host.DoThen], with limits for this task. If two roles add the same
@@ -78,11 +78,15 @@ func (h *Host) DoOn(other inventory.Host, t tasks.Task, notify ...*Handler) {
 //
 // Deprecated: Use [Host.Task] with [Step.Timeout] and [Step.Retry].
 func (h *Host) DoWithin(l Limits, t tasks.Task, notify ...*Handler) {
-	if err := l.validate(); err != nil {
-		h.AddError(fmt.Errorf("%s: %w", t, err))
+	h.addWithin(Work{Task: t, Notify: notify, Limits: l, caller: program.CallSite()})
+}
+
+func (h *Host) addWithin(w Work) {
+	if err := w.Limits.validate(); err != nil {
+		h.AddError(fmt.Errorf("%s: %w", w.Task, err))
 		return
 	}
-	h.add(Work{Task: t, Notify: notify, Limits: l, caller: program.CallSite()})
+	h.add(w)
 }
 
 // Tag returns a view of the host that tags the tasks added through it.
@@ -103,24 +107,30 @@ type TaggedHost struct {
 
 // Do is [Host.Do] with the tags.
 func (t TaggedHost) Do(ts ...tasks.Task) {
-	defer t.host.tag(t.tags)()
-	t.host.Do(ts...)
+	caller := program.CallSite()
+	for _, task := range ts {
+		t.add(Work{Task: task, caller: caller})
+	}
 }
 
 // DoThen is [Host.DoThen] with the tags.
 func (t TaggedHost) DoThen(task tasks.Task, notify ...*Handler) {
-	t.DoWithin(Limits{}, task, notify...)
+	t.add(Work{Task: task, Notify: notify, caller: program.CallSite()})
 }
 
 // DoOn is [Host.DoOn] with the tags.
 func (t TaggedHost) DoOn(other inventory.Host, task tasks.Task, notify ...*Handler) {
-	t.DoThen(Delegated{other, task}, notify...)
+	t.add(Work{Task: Delegated{other, task}, Notify: notify, caller: program.CallSite()})
 }
 
 // DoWithin is [Host.DoWithin] with the tags.
 func (t TaggedHost) DoWithin(l Limits, task tasks.Task, notify ...*Handler) {
+	t.add(Work{Task: task, Notify: notify, Limits: l, caller: program.CallSite()})
+}
+
+func (t TaggedHost) add(w Work) {
 	defer t.host.tag(t.tags)()
-	t.host.DoWithin(l, task, notify...)
+	t.host.addWithin(w)
 }
 
 // Debt is the task that runs a pending handler. It is in sync if the handler is not pending.
