@@ -58,6 +58,7 @@ func (f Filter) build(ctx context.Context, known Facts, inv *inventory.Inventory
 	p.past = program.PastOf(known)
 	p.paused = pausedbuild.Of(ctx, known)
 	program.OutlineOf(p.ctx).Steps = p.outline
+	program.OutlineOf(p.ctx).AroundUpdates = p.aroundUpdates
 	program.OutlineOf(p.ctx).Tally = p.tally
 	program.OutlineOf(p.ctx).GrowingVariables = p.growingVariables
 	program.OutlineOf(p.ctx).Hides = p.hides

@@ -77,6 +77,7 @@ type Work struct {
 	placed bool // a built-in role has added it under the line of its own caller
 
 	followsResult bool // see [stepid.Step.FollowsResult]
+	opaque        bool // see [isOpaque]
 	wrapsUserMake bool // see [Work.hasUserMake] and [Deferred.revealed]
 
 	caller   program.Caller
@@ -233,6 +234,8 @@ func (h *Host) append(w Work) {
 		w.placed = true
 	}
 	h.noteFunction(w)
+	h.noteLocalWork(w)
+	w.opaque = isOpaque(w.Task)
 	if deferred, ok := w.Task.(Deferred); ok {
 		w.wrapsUserMake = w.hasUserMake()
 		w.Task = deferred.revealed(h.play)

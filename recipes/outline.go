@@ -91,8 +91,8 @@ func (h *Host) outline(stageTags []string) (steps []stepid.Step, named []*option
 		s.YAMLLine = w.inYAML.Short()
 		s.StageNumber = h.stage
 		s.Made = h.madeBy(w)
-		s.Opaque = s.Made != nil || w.branch != nil
-		s.Late = isLate(w)
+		s.Opaque = w.isDeferred() || w.branch != nil
+		s.Late = h.isLate(w)
 		s.BuiltIn = w.isBuiltIn()
 		s.FollowsResult = w.followsResult
 		s.Rescues = w.section.rescues()
@@ -136,7 +136,7 @@ func (h *Host) outline(stageTags []string) (steps []stepid.Step, named []*option
 
 // stepOf returns what identifies a handler in another build.
 func (h *Host) stepOf(hd *Handler) stepid.Step {
-	return stepid.Step{Host: h.Name, Stage: h.within, Title: hd.marker().String(), Line: h.callerOf(hd).Short(), Content: stepid.Of(hd.Name, hd.Action)}
+	return stepid.Step{Host: h.Name, Stage: h.within, Title: hd.marker().String(), Line: h.callerOf(hd).Short(), Content: hd.content()}
 }
 
 // onlyRescuesNotify implements [stepid.Step.ForRescue].
@@ -160,6 +160,9 @@ func (h *Host) keyOf(w Work) string {
 
 // madeBy implements [stepid.Step.Made].
 func (h *Host) madeBy(w Work) func(map[any]any) (stepid.Content, bool) {
+	if w.opaque {
+		return h.plannedBy(w)
+	}
 	d, deferred := w.Task.(Deferred)
 	if !deferred {
 		return nil
@@ -220,10 +223,33 @@ func (h *Host) likelyContent(b *branch) (all stepid.Content) {
 	return all
 }
 
-// isLate implements [stepid.Step.Late].
-func isLate(w Work) bool {
-	_, deferred := w.Task.(Deferred)
-	return w.branch != nil || deferred && !w.caller.InHrun()
+func (w Work) isDeferred() bool {
+	_, is := w.Task.(Deferred)
+	return is
+}
+
+// isLate implements [stepid.Step.Late]. An opaque task counts only if the play may change a local file, since
+// a late step costs further builds.
+func (h *Host) isLate(w Work) bool {
+	if w.opaque {
+		return h.play != nil && program.OutlineOf(h.play.Context()).HasLocalWork.Load()
+	}
+	return w.branch != nil || w.hasUserMake() || w.isDeferred() && !w.caller.InHrun()
+}
+
+// aroundUpdates implements [program.Outline.AroundUpdates]. A Rolling is a literal, so its steps have no line.
+func (p *Play) aroundUpdates(stage int) (all []stepid.Step) {
+	for _, h := range p.Stages[stage].Hosts {
+		for _, r := range h.distinctRollings() {
+			if r.Rank != "" {
+				all = append(all, stepid.Step{Host: h.Name, Title: "the rank of " + r.Name, Content: stepid.Of(r.Rank)})
+			}
+			for _, w := range works(r.enclosing()) {
+				all = append(all, stepid.Step{Host: h.Name, Title: w.title(), Content: stepid.Of(dataOf(w.Task)), Made: h.madeBy(w), Late: h.isLate(w)})
+			}
+		}
+	}
+	return all
 }
 
 // isBuiltIn implements [stepid.Step.BuiltIn]. A task in YAML is the user's, although hrun adds it.
@@ -236,7 +262,8 @@ func (w Work) isBuiltIn() bool {
 func (p *Play) hides() bool {
 	for _, s := range p.Stages {
 		for _, h := range s.Hosts {
-			if slices.ContainsFunc(h.Work, isLate) {
+			hasLateTask := func(r *Rolling) bool { return slices.ContainsFunc(works(r.enclosing()), h.isLate) }
+			if slices.ContainsFunc(h.Work, h.isLate) || slices.ContainsFunc(h.distinctRollings(), hasLateTask) {
 				return true
 			}
 		}

@@ -23,10 +23,11 @@ func (p *Play) versionFor(w Work, stages int) stepid.Version {
 	type anyReadsEarly int
 	early := program.PerBuild(p.Context(), anyReadsEarly(stages), func() bool { return slices.ContainsFunc(p.sourceFiles(), readsEarly) })
 	order, call := p.orderIn(file, stages), filetrace.Call{File: path.Base(file), Line: line, After: w.branch != nil}
+	isLate := w.branch != nil || w.isDeferred() || w.opaque
 	switch {
-	case early, readsEarly(file), !isLate(w) && order.InReader[call]:
+	case early, readsEarly(file), !isLate && order.InReader[call]:
 		return stepid.MaybeOld
-	case !isLate(w), !order.HasFile[call]:
+	case !isLate, !order.HasFile[call]:
 		return stepid.AnyVersion
 	case order.MayRestore[call], w.section.cleansUp():
 		return stepid.MaybeOld

@@ -139,6 +139,20 @@ func (h *Host) allRollings() map[string]*Rolling {
 	return all
 }
 
+// distinctRollings returns one of each name, in the order of their use.
+func (h *Host) distinctRollings() (all []*Rolling) {
+	add := func(r *Rolling) {
+		if r != nil && !slices.ContainsFunc(all, func(other *Rolling) bool { return other.Name == r.Name }) {
+			all = append(all, r)
+		}
+	}
+	add(h.Rolling)
+	for _, hd := range h.Handlers {
+		add(hd.Rolling)
+	}
+	return all
+}
+
 // checkRollings validates the host's rolling updates.
 func (h *Host) checkRollings() {
 	known := map[string]*Rolling{}

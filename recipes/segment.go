@@ -112,7 +112,7 @@ func (p *part) notifyEnd() {
 func works(ts []tasks.Task) []Work {
 	ws := make([]Work, len(ts))
 	for i, t := range ts {
-		ws[i].Task = t
+		ws[i] = Work{Task: t, opaque: isOpaque(t)}
 	}
 	return ws
 }

@@ -128,6 +128,7 @@ func (s Step) On(other inventory.Host) Step {
 		}
 		s.options.on = &other
 		s.host.noteDelegation(*w)
+		s.host.noteLocalWork(*w)
 		return nil
 	})
 }

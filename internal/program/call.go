@@ -78,6 +78,11 @@ type Interpreted struct {
 	Source any    `digest:"-"` // as in [Call]
 }
 
+// HandlerSource is the Source of an [Interpreted].
+type HandlerSource interface {
+	Values() any // that the recipe has given the handler, as of the end of its stage's roles
+}
+
 // YAMLAction is the action of a handler in YAML, in a recipe or in a Go role.
 type YAMLAction interface{ InYAML() }
 

@@ -19,6 +19,8 @@ import (
 type Outline struct {
 	Steps func(stage int) []stepid.Step
 
+	AroundUpdates func(stage int) []stepid.Step // the ranks of its rolling updates, and the tasks around their work
+
 	Tally func() buildstate.Tally
 
 	GrowingVariables func() []buildstate.Variable // that the source of its steps shows
@@ -73,7 +75,9 @@ type Outline struct {
 
 	Setters []*Setter
 	Called  atomic.Int64 // the last [Calls.Order]
-	Answers sync.Map     // of the deferred tasks that a run has reached, for [stepid.Step.Made]
+	Answers sync.Map     // of the deferred and the opaque tasks that a run has reached, for [stepid.Step.Made]
+
+	HasLocalWork atomic.Bool // some step is for a host with a local connection
 }
 
 // AnsibleFacts is the name of the fact that holds all of Ansible's.
@@ -99,6 +103,7 @@ func OutlineOf(ctx context.Context) *Outline {
 			Callers:          map[Caller]bool{},
 			ListedAfter:      func(_, _ string) bool { return false },
 			Steps:            func(int) []stepid.Step { return nil },
+			AroundUpdates:    func(int) []stepid.Step { return nil },
 			Omitted:          func(string) []*Step { return nil },
 			GrowingVariables: func() []buildstate.Variable { return nil },
 			Hides:            func() bool { return false },

@@ -30,6 +30,8 @@ type Step struct {
 	Task  tasks.Task
 	Query *Query
 
+	NoteProbe func(output string) // gets each output that Task is planned from; may be nil
+
 	Notify []Marker // recorded as pending before a change starts
 	If     *Step    // the task runs only if this marker is pending, and is followed by it
 

@@ -87,6 +87,27 @@ func TestGoRoleWhoseBranchHoldsALocalFile(t *testing.T) {
 	}
 }
 
+// lazyContent is a task whose fields do not show its content.
+type lazyContent struct{ task func() file.Content }
+
+func (c lazyContent) String() string                        { return c.task().String() }
+func (c lazyContent) Probe() sh.Script                      { return c.task().Probe() }
+func (c lazyContent) Plan(got string) (tasks.Change, error) { return c.task().Plan(got) }
+
+func TestGoRoleWhoseTaskHoldsALocalFileInAFunction(t *testing.T) {
+	l := newLab(t, "a")
+	path := l.write("built", "old")
+	l.goRole("roles/app", func(h *recipes.Host, s *appState) error {
+		h.Do(command.Run{Name: "build", Script: "echo new | " + sh.Cmd("tee", path)})
+		h.Do(lazyContent{func() file.Content { return file.Content{Path: s.Dir + "/fixed", Body: "fixed"} }})
+		text := recipes.Must(files.RenderFile(path, nil))
+		h.Do(lazyContent{func() file.Content { return file.Content{Path: s.Dir + "/app", Body: text} }})
+		return nil
+	})
+	l.fails("has a function or a lock", l.play("\nroles: [app]"))
+	l.expect(l.read("a/fixed")+l.read("a/app"), "fixed")
+}
+
 func TestGoRoleThatNotesAFileBeforeItChanges(t *testing.T) {
 	l := newLab(t, "a")
 	path := l.write("built", "old")

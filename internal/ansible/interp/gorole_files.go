@@ -365,6 +365,8 @@ var errVarying = errors.New("the task may be out of date: it differs in each bui
 
 var errIncomplete = errors.New("after a local change, the role needs a fact that fails or a lookup with effects; make the file before the role")
 
+var errOpaque = errors.New("it uses a local file that may have changed, and has a function or a lock, so hrun cannot compare it; keep the content in a plain field")
+
 // checkLocalFiles returns an error if the call belongs to a step that is out of date, or cannot be tested.
 func checkLocalFiles(c *call) error {
 	steps := watchedSteps(c.scope)
@@ -499,6 +501,10 @@ func doubtOf(steps []*goStep) error {
 		if other.answers.Doubt != nil && (encloses || setsVariables) {
 			return other.answers.Doubt
 		}
+	}
+	isOpaque := s.NoteProbe != nil
+	if isOpaque && (b.holdsFile() || b.work.HoldsFile(s, b.role.files.Unchanged())) {
+		return errOpaque
 	}
 	if b.hasEffects && b.hidesChange(s) {
 		return fmt.Errorf("the function of After at %s uses a local file that may have changed, and adds other steps in each call; "+

@@ -36,6 +36,9 @@ func (f *Frame) Handler(w *Written, given func() (vars.Ranked, error)) program.I
 	return program.Interpreted{Text: w.sum, Frame: f, Source: s}
 }
 
+// Values implements [program.HandlerSource].
+func (s *Single) Values() any { return s.Vars }
+
 // addHandlers gives the walker the recipe's handlers, before any others.
 func (f *Frame) addHandlers(w *walker) {
 	for i, declared := range w.inRecipe.around.Step.Flow.Call.Handlers {

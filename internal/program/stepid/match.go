@@ -24,7 +24,7 @@ type Step struct {
 	BuiltIn     bool     // a recipe of hrun has added it
 	Rescues     bool     // it is in Rescue or Rollback
 	ForRescue   bool     // it is a handler that only such steps notify
-	Late        bool     // that function is the user's, so it may hold what the build has read
+	Late        bool     // it has a function of the user's, which may hold what the build has read
 	Rereads     bool     // it is a nested function of Host.After whose source shows a read
 
 	// FollowsResult says that the recipe has got a result, and only then added the step to an earlier stage.
@@ -47,7 +47,7 @@ type Step struct {
 	Added func(facts map[string]map[string]string) []Step
 
 	// Made returns the task that a deferred one makes from the answers that it has had in an earlier build,
-	// or false. It is nil for other steps.
+	// or false. For a task of the user's whose content is partial, it returns the plan. It is nil for other steps.
 	Made func(answers map[any]any) (Content, bool)
 
 	FileUse FileUse

@@ -69,6 +69,9 @@ func (it *item) planFrom(output string) (p plan) {
 		p.change.Found = "it stays pending until after the task that has notified it"
 		return p
 	}
+	if it.step.NoteProbe != nil {
+		it.step.NoteProbe(output)
+	}
 	defer fault.Recover(&p.err)
 	p.change, p.err = filetree.Plan(it.task, output)
 	if p.err != nil {

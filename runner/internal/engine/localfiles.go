@@ -494,16 +494,6 @@ func (c *comparison) used(steps []stepid.Step) []stepid.Step {
 
 // stepsOf returns the steps of a stage, including those around its rolling updates.
 func stepsOf(play *recipes.Play, stage int) []stepid.Step {
-	steps := program.OutlineOf(play.Context()).Steps(stage)
-	if !play.Stages[stage].Rolls() {
-		return steps
-	}
-	for _, segment := range program.Unwrap(play.Stages[stage].Handle()) {
-		for host, part := range segment.Parts {
-			for s := range program.Walk(slices.Concat(part.Before, part.After, part.Gate)...) {
-				steps = append(steps, stepid.Step{Host: host, Title: s.Title, Content: stepid.Of(s.Task)})
-			}
-		}
-	}
-	return steps
+	outline := program.OutlineOf(play.Context())
+	return append(outline.Steps(stage), outline.AroundUpdates(stage)...)
 }

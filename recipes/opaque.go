@@ -1,0 +1,71 @@
+package recipes
+
+import (
+	"fmt"
+	"reflect"
+
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/tasks"
+)
+
+// A task or an action of the user's may keep a value in a function, or behind a lock. Two builds then look the same
+// whatever that value is, so hrun compares what their methods return.
+
+// isOpaque reports whether a task is such a one.
+func isOpaque(t tasks.Task) bool {
+	t = undelegated(t)
+	if t == nil {
+		return false
+	}
+	typ := reflect.TypeOf(t)
+	if typ.Kind() == reflect.Pointer {
+		typ = typ.Elem()
+	}
+	return !program.IsOwn(typ.PkgPath()+".") && stepid.Of(t).Partial
+}
+
+// noteLocalWork takes work that the host gets, or delegates.
+func (h *Host) noteLocalWork(w Work) {
+	_, on := w.target(h.Host)
+	if h.play != nil && on.Connection.Kind == inventory.Local {
+		program.OutlineOf(h.play.Context()).HasLocalWork.Store(true)
+	}
+}
+
+// probeKeeper implements [program.Step.NoteProbe]. It returns nil unless the work is opaque.
+func (h *Host) probeKeeper(w Work) func(output string) {
+	if !w.opaque || h.play == nil {
+		return nil
+	}
+	key := h.keyOf(w)
+	return func(output string) { program.OutlineOf(h.play.Context()).Answers.Store(key, output) }
+}
+
+// plannedBy is like [Host.madeBy] for opaque work. Its content is the probe, and the plan for the output of the run.
+func (h *Host) plannedBy(w Work) func(map[any]any) (stepid.Content, bool) {
+	return func(all map[any]any) (stepid.Content, bool) {
+		output, probed := all[h.keyOf(w)].(string)
+		if !probed {
+			return stepid.Content{}, false
+		}
+		defer func() { _ = recover() }() // the run has reported it
+		change, err := w.Task.Plan(output)
+		return stepid.Of(w.Task.Probe(), change, fmt.Sprint(err)), true
+	}
+}
+
+// content returns what the handler does.
+func (hd *Handler) content() (content stepid.Content) {
+	interpreted, _ := hd.Action.(program.Interpreted)
+	if source, inYAML := interpreted.Source.(program.HandlerSource); inYAML {
+		return stepid.Of(hd.Name, hd.Action, source.Values())
+	}
+	content = stepid.Of(hd.Name, hd.Action)
+	if content.Partial {
+		defer func() { _ = recover() }() // the run reports it
+		content.Texts = append(content.Texts, string(hd.Action.Do()))
+	}
+	return content
+}
