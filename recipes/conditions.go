@@ -33,6 +33,7 @@ func (h *Host) nameConditions(in *branch) {
 		members[w.options] = h.memberOf(w, w.caller, w.options.causes)
 		families[name].Members = append(families[name].Members, members[w.options])
 	}
+	h.warnOfHiddenTwins(members)
 	for _, f := range families {
 		f.AssignKeys()
 	}

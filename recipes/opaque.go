@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"reflect"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/inventory"
@@ -24,6 +25,27 @@ func isOpaque(t tasks.Task) bool {
 		typ = typ.Elem()
 	}
 	return !program.IsOwn(typ.PkgPath()+".") && stepid.Of(t).Partial
+}
+
+// hidesContent reports whether the work's fields may be the same for different tasks of the user's.
+func (w Work) hidesContent() bool { return w.opaque || w.hasUserMake() }
+
+// warnOfHiddenTwins takes the tasks with IfChanged. Those that look the same get their markers by position.
+func (h *Host) warnOfHiddenTwins(members map[*options]*stepid.Member) {
+	seen := map[string]bool{}
+	for _, w := range h.Work {
+		m := members[w.options]
+		if m == nil || h.play == nil || !w.hidesContent() {
+			continue
+		}
+		key := m.Line + m.Content.Sum()
+		if seen[key] {
+			h.play.Warn("%s", warning.VaryingTask.Labelf("%s: several tasks are called %s, and differ only in a function or behind a lock; "+
+				"if one fails and their order changes, as in a loop over a map, the next run repeats another; give each its own name", m.Line, w.Task))
+			return
+		}
+		seen[key] = true
+	}
 }
 
 // noteLocalWork takes work that the host gets, or delegates.

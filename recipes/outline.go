@@ -91,7 +91,7 @@ func (h *Host) outline(stageTags []string) (steps []stepid.Step, named []*option
 		s.YAMLLine = w.inYAML.Short()
 		s.StageNumber = h.stage
 		s.Made = h.madeBy(w)
-		s.Opaque = w.isDeferred() || w.branch != nil
+		s.Opaque = s.Made != nil || w.branch != nil
 		s.Late = h.isLate(w)
 		s.BuiltIn = w.isBuiltIn()
 		s.FollowsResult = w.followsResult
@@ -219,6 +219,7 @@ func (h *Host) previewed(b *branch) []Work {
 func (h *Host) likelyContent(b *branch) (all stepid.Content) {
 	for _, w := range h.likelyWork(b) {
 		all.Texts = append(all.Texts, w.content().Texts...)
+		all.Partial = all.Partial || w.hidesContent()
 	}
 	return all
 }
@@ -237,19 +238,32 @@ func (h *Host) isLate(w Work) bool {
 	return w.branch != nil || w.hasUserMake() || w.isDeferred() && !w.caller.InHrun()
 }
 
-// aroundUpdates implements [program.Outline.AroundUpdates]. A Rolling is a literal, so its steps have no line.
+// aroundUpdates implements [program.Outline.AroundUpdates].
 func (p *Play) aroundUpdates(stage int) (all []stepid.Step) {
 	for _, h := range p.Stages[stage].Hosts {
 		for _, r := range h.distinctRollings() {
+			line := h.callerOfRolling(r).Short()
 			if r.Rank != "" {
-				all = append(all, stepid.Step{Host: h.Name, Title: "the rank of " + r.Name, Content: stepid.Of(r.Rank)})
+				all = append(all, stepid.Step{Host: h.Name, Line: line, Title: "the rank of " + r.Name, Content: stepid.Of(r.Rank)})
 			}
 			for _, w := range works(r.enclosing()) {
-				all = append(all, stepid.Step{Host: h.Name, Title: w.title(), Content: stepid.Of(dataOf(w.Task)), Made: h.madeBy(w), Late: h.isLate(w)})
+				all = append(all, stepid.Step{
+					Host: h.Name, Line: line, Title: w.title(), Content: stepid.Of(dataOf(w.Task)),
+					Made: h.madeBy(w), Opaque: w.hidesContent(), Late: h.isLate(w),
+				})
 			}
 		}
 	}
 	return all
+}
+
+// callerOfRolling returns the call of RollingUpdate, or that of the first handler with the update.
+func (h *Host) callerOfRolling(r *Rolling) program.Caller {
+	i := slices.IndexFunc(h.Handlers, func(hd *Handler) bool { return hd.Rolling == r })
+	if i < 0 {
+		return h.rollingAt
+	}
+	return h.callerOf(h.Handlers[i])
 }
 
 // isBuiltIn implements [stepid.Step.BuiltIn]. A task in YAML is the user's, although hrun adds it.
@@ -276,7 +290,11 @@ func (p *Play) hides() bool {
 func (h *Host) addedWork(b *branch, known Facts, stageTags []string) (all []stepid.Step) {
 	name := b.of.options.name
 	parsed, err := program.ParseResult(known[h.Name][name])
-	if err != nil || parsed.Skipped || parsed.Cut || b.effects.Once {
+	if name == "" { // the zero Step
+		parsed, err = program.Result{Skipped: true}, nil
+	}
+	mayBeUnreached := parsed.Skipped && !b.keepsNothing // so a call must have no effects
+	if err != nil || mayBeUnreached || parsed.Cut || b.effects.Once {
 		return nil
 	}
 	r, _ := resultOf(b.of, parsed)

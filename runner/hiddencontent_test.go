@@ -1,7 +1,9 @@
 package runner_test
 
 import (
+	"crypto/rand"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -40,6 +42,18 @@ func (t *lockedTask) String() string                        { return "locked" }
 func (t *lockedTask) Probe() sh.Script                      { return t.get().Probe() }
 func (t *lockedTask) Plan(got string) (tasks.Change, error) { return t.get().Plan(got) }
 
+// lazyScript is a command that keeps its script in a function.
+type lazyScript func() command.Run
+
+func (t lazyScript) String() string                        { return "lazy" }
+func (t lazyScript) Probe() sh.Script                      { return t().Probe() }
+func (t lazyScript) Plan(got string) (tasks.Change, error) { return t().Plan(got) }
+
+func deferring(h *recipes.Host, t tasks.Task) tasks.Task {
+	resolve := func([]recipes.Answer) (recipes.Resolved, error) { return recipes.Resolved{Task: t}, nil }
+	return recipes.Deferred{Name: "deferred", From: []inventory.Host{h.Host}, Source: "true", Make: resolve}
+}
+
 type lazyAction func() sh.Script
 
 func (a lazyAction) Do() sh.Script   { return a() }
@@ -49,10 +63,6 @@ func (a lazyAction) Paid() sh.Script { return "" }
 func hiddenContents() map[string]func(*recipes.Host, file.Content) {
 	trigger := command.Run{Name: "trigger", Script: "true"}
 	script := func(c file.Content) sh.Script { return sh.Cmd("printf", c.Body) + " >" + sh.Word(c.Path) }
-	deferred := func(h *recipes.Host, c file.Content) tasks.Task {
-		resolve := func([]recipes.Answer) (recipes.Resolved, error) { return recipes.Resolved{Task: c}, nil }
-		return recipes.Deferred{Name: "deferred", From: []inventory.Host{h.Host}, Source: "true", Make: resolve}
-	}
 	roll := func(h *recipes.Host, r recipes.Rolling) {
 		r.Name = "update"
 		h.RollingUpdate(&r)
@@ -67,17 +77,24 @@ func hiddenContents() map[string]func(*recipes.Host, file.Content) {
 				return nil
 			})
 		},
+		"after a skipped step": func(h *recipes.Host, c file.Content) {
+			cause := h.Task(command.Read{Name: "cause", Script: "true"})
+			h.After(h.Task(trigger).IfChanged(cause), func(h *recipes.Host, _ recipes.Result) error {
+				h.Do(c)
+				return nil
+			})
+		},
 		"such a task in a gate": func(h *recipes.Host, c file.Content) {
 			roll(h, recipes.Rolling{Gate: []tasks.Task{&lockedTask{content: c}}})
 		},
-		"a deferred gate": func(h *recipes.Host, c file.Content) { roll(h, recipes.Rolling{Gate: []tasks.Task{deferred(h, c)}}) },
+		"a deferred gate": func(h *recipes.Host, c file.Content) { roll(h, recipes.Rolling{Gate: []tasks.Task{deferring(h, c)}}) },
 		"a rank":          func(h *recipes.Host, c file.Content) { roll(h, recipes.Rolling{Rank: script(c) + "; echo 1"}) },
 		"a deferred task around a handler": func(h *recipes.Host, c file.Content) {
 			restart := h.Handler("restart", command.Action{Script: "true"})
-			restart.Rolling = &recipes.Rolling{Name: "update", After: []tasks.Task{deferred(h, c)}}
+			restart.Rolling = &recipes.Rolling{Name: "update", After: []tasks.Task{deferring(h, c)}}
 			h.DoThen(trigger, restart)
 		},
-		"a deferred task put into Work": func(h *recipes.Host, c file.Content) { h.Work = append(h.Work, recipes.Work{Task: deferred(h, c)}) },
+		"a deferred task put into Work": func(h *recipes.Host, c file.Content) { h.Work = append(h.Work, recipes.Work{Task: deferring(h, c)}) },
 		"a fact's parser": func(h *recipes.Host, c file.Content) {
 			fact := facts.Fact[file.Content]{Name: "content", Probe: "true", Parse: func(string) (file.Content, error) { return c, nil }}
 			facts.Use(h, fact, h.Host, "use", func(c file.Content) (tasks.Task, error) { return c, nil })
@@ -138,5 +155,95 @@ func TestHiddenContentOfAnUnchangedFileStands(t *testing.T) {
 				t.Errorf("the host has %q; warnings: %q; error: %v", got, result.Warnings, err)
 			}
 		})
+	}
+}
+
+func TestHiddenRandomValueOfTwoBuildsIsReported(t *testing.T) {
+	plain := func(h *recipes.Host, c file.Content) { h.Do(c) }
+	for name, write := range hiddenContents() {
+		for _, hiddenFirst := range []bool{true, false} {
+			t.Run(fmt.Sprintf("%s comes first %t", name, hiddenFirst), func(t *testing.T) {
+				t.Parallel()
+				first, second := plain, write
+				if hiddenFirst {
+					first, second = write, plain
+				}
+				a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+					value := rand.Text()
+					p.AddError(a.onWeb(p, func(h *recipes.Host) { first(h, file.Content{Path: a.dir + "/out/a", Body: value}) }))
+					if _, known := ask(p, "one"); !known {
+						return nil
+					}
+					return a.onWeb(p, func(h *recipes.Host) { second(h, file.Content{Path: a.dir + "/out/b", Body: value}) })
+				})
+				result, err := a.client.Apply(t.Context(), a)
+				stops := strings.Contains(fmt.Sprint(err), "would use the new ones") && a.lacks("out/b")
+				warns := strings.Contains(fmt.Sprint(result.Warnings), "cannot tell whether this task uses them")
+				if !stops && (hiddenFirst || !warns) {
+					t.Errorf("warnings: %q; error: %v", result.Warnings, err)
+				}
+			})
+		}
+	}
+}
+
+// hiddenScripts are the ways to add commands that have the same fields.
+func hiddenScripts() map[string]func(*recipes.Host, command.Run) recipes.Step {
+	return map[string]func(*recipes.Host, command.Run) recipes.Step{
+		"deferred": func(h *recipes.Host, c command.Run) recipes.Step { return h.Task(deferring(h, c)) },
+		"lazy": func(h *recipes.Host, c command.Run) recipes.Step {
+			return h.Task(lazyScript(func() command.Run { return c }))
+		},
+	}
+}
+
+func TestHiddenScriptsInAnotherOrderGetTheirResults(t *testing.T) {
+	t.Parallel()
+	for name, add := range hiddenScripts() {
+		for period := range 3 { // the builds that run the scripts and that use their results differ for at least one
+			builds := 0
+			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+				builds++
+				users, steps := []string{"ann", "bob"}, map[string]recipes.Step{}
+				if builds%(period+2) == 0 {
+					slices.Reverse(users)
+				}
+				p.AddError(a.onWeb(p, func(h *recipes.Host) {
+					for _, user := range users {
+						steps[user] = add(h, command.Run{Name: "print", Script: sh.Cmd("printf", user)})
+					}
+				}))
+				ann, known := p.Result(steps["ann"])
+				if !known {
+					return nil
+				}
+				return a.onWeb(p, func(h *recipes.Host) { h.Do(file.Content{Path: a.dir + "/out/ann", Body: ann.Stdout}) })
+			})
+			_, err := a.client.Apply(t.Context(), a)
+			if got := a.read("out/ann"); err != nil || got != "ann" {
+				t.Errorf("%s, period %d: the host has %q; error: %v", name, period, got, err)
+			}
+		}
+	}
+}
+
+func TestHiddenScriptsWithTheSameCauseWarn(t *testing.T) {
+	t.Parallel()
+	for name, add := range hiddenScripts() {
+		for _, causes := range [][]string{{"release", "release"}, {"ann", "bob"}} {
+			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+				return a.onWeb(p, func(h *recipes.Host) {
+					for i, path := range causes {
+						cause := h.Task(file.Content{Path: a.dir + "/out/" + path})
+						add(h, command.Run{Name: "migrate", Script: sh.Cmd("echo", fmt.Sprint(i))}).IfChanged(cause)
+					}
+				})
+			})
+			result, err := a.client.Check(t.Context(), a)
+			warns := strings.Contains(fmt.Sprint(result.Warnings), "give each its own name")
+			if err != nil || warns != (causes[0] == causes[1]) {
+				t.Errorf("%s, %q: warnings: %q; error: %v", name, causes, result.Warnings, err)
+			}
+		}
 	}
 }

@@ -354,7 +354,7 @@ func (b *building) holdsFile(s *program.Step, unchanged map[string]bool) bool {
 	if s.Branch == nil {
 		return slices.ContainsFunc(outline.Steps(0), func(step stepid.Step) bool {
 			trace := step.FileUse.InSourceWithout
-			return describes(step, s) && !step.Opaque && trace != nil && trace(unchanged).ShowsRead()
+			return describes(step, s) && step.Added == nil && trace != nil && trace(unchanged).ShowsRead()
 		})
 	}
 	return slices.ContainsFunc(outline.AfterFuncs(0), func(fn *program.AfterFunc) bool {

@@ -20,7 +20,7 @@ type Step struct {
 	Tags        string   // with those of its stage: a filter may have left out one of two identical steps
 	Follows     []string // the names of the results that lead to it
 	Used        bool     // the recipe uses its result in a later stage
-	Opaque      bool     // a function makes its work during the run
+	Opaque      bool     // a function makes its work during the run, or holds its content
 	BuiltIn     bool     // a recipe of hrun has added it
 	Rescues     bool     // it is in Rescue or Rollback
 	ForRescue   bool     // it is a handler that only such steps notify

@@ -20,7 +20,7 @@ func NewTrial(then, now, rest []Step) Trial {
 	for _, s := range rest {
 		if s.Hidden != nil {
 			s.Content = s.Hidden()
-			s.Opaque = len(s.Texts) == 0
+			s.Opaque = len(s.Texts) == 0 || s.Partial
 		}
 		t.rest = append(t.rest, s)
 	}

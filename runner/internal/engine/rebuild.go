@@ -68,9 +68,14 @@ func madeBy(steps []stepid.Step, answers map[any]any) (all []stepid.Step) {
 			continue
 		}
 		content, made := s.Made(answers)
-		if made {
-			all = append(all, stepid.Step{Host: s.Host, Title: s.Title, Line: s.Line, Content: content, Rescues: s.Rescues, BuiltIn: s.BuiltIn})
+		if !made {
+			continue
 		}
+		task := stepid.Step{Host: s.Host, Title: s.Title, Line: s.Line, Content: content, Rescues: s.Rescues, BuiltIn: s.BuiltIn}
+		if s.Name != "" { // nothing else may tell it from the others of its loop
+			task.Follows = []string{s.Name}
+		}
+		all = append(all, task)
 	}
 	return all
 }
