@@ -32,7 +32,7 @@ func (s twoStageSite) build(p *recipes.Play) error {
 	p.Stage("first", p.Inventory.Hosts(), asRole(func(h *recipes.Host) { s.first(s, h) }))
 	p.Stage("second", p.Inventory.Hosts(), asRole(func(h *recipes.Host) {
 		s.second(s, h)
-		h.Do(command.Read{Name: "end", Script: "! " + sh.Cmd("grep", "-qsx", "end", s.l.path("a", "broken"))})
+		s.failIfBroken(h, "end")
 	}))
 	return nil
 }
@@ -45,8 +45,26 @@ func (s twoStageSite) migrate(h *recipes.Host) *recipes.Handler {
 	return h.Handler("migrate", command.Action{Script: s.step("migrate", "true")})
 }
 
+func (s twoStageSite) failIfBroken(h *recipes.Host, name string) recipes.Step {
+	return h.Task(command.Read{Name: name, Script: "! " + sh.Cmd("grep", "-qsx", name, s.l.path("a", "broken"))})
+}
+
+func (s twoStageSite) timedRestart(h *recipes.Host) *recipes.Handler {
+	return h.Handler("restart", timedRestart{s.l.path("a", "log"), s.l.path("a", "started")})
+}
+
+func (s twoStageSite) startByHand() {
+	start := timedRestart{"/dev/null", s.l.path("a", "started")}.Do()
+	recipes.Must(0, exec.Command("sh", "-c", string(start)).Run())
+}
+
 // expectRun changes some settings, and lets a step fail unless broken is empty.
 func (s twoStageSite) expectRun(edits, broken, want string) {
+	s.l.t.Helper()
+	s.expectRunOf(s.build, edits, broken, want)
+}
+
+func (s twoStageSite) expectRunOf(site recipe, edits, broken, want string) {
 	l := s.l
 	l.t.Helper()
 	for setting := range strings.FieldsSeq(edits) {
@@ -54,7 +72,7 @@ func (s twoStageSite) expectRun(edits, broken, want string) {
 	}
 	l.write("a", "broken", broken+"\n")
 	l.write("a", "log", "")
-	_, err := l.apply(l.t.Context(), runner.Options{}, s.build)
+	_, err := l.apply(l.t.Context(), runner.Options{}, site)
 	got := strings.Join(strings.Fields(l.read("a", "log")), " ")
 	if got != want || (err != nil) != (broken != "") {
 		l.t.Fatalf("after edits of %q, the log is %q, want %q; error: %v", edits, got, want, err)
@@ -92,27 +110,32 @@ func TestEarlyScriptDoesNotBringBackARollingRestartWithoutItsDrain(t *testing.T)
 		func(s twoStageSite, h *recipes.Host) { s.set(h, "code").Notify(s.migrate(h), s.rollingRestart(h)) })
 	s.expectRun("code", "end", "")
 	recipes.Must(0, os.Remove(s.l.dir+"/state-a/owed/to-restart"))
-	s.expectRun("", "", "migrate")
+	s.expectRun("", "", "migrate drain restart undrain")
 }
 
 func TestStartBeforeAPendingMigrationDoesNotCountForARollingRestart(t *testing.T) {
 	t.Parallel()
-	restart := func(s twoStageSite, h *recipes.Host) *recipes.Handler {
-		return h.Handler("restart", timedRestart{s.l.path("a", "log"), s.l.path("a", "started")})
-	}
 	s := newTwoStageSite(t,
 		func(s twoStageSite, h *recipes.Host) {
-			conf := s.set(h, "conf").Notify(restart(s, h))
+			conf := s.set(h, "conf").Notify(s.timedRestart(h))
 			h.Task(command.Run{Name: "migrate", Script: s.step("migrate", "true")}).IfChanged(conf)
 		},
-		func(s twoStageSite, h *recipes.Host) {
-			rolling := restart(s, h)
-			rolling.Rolling = &recipes.Rolling{Name: "web"}
-			s.set(h, "code").Notify(rolling)
-		})
+		func(s twoStageSite, h *recipes.Host) { s.set(h, "code").Notify(s.withDrain(s.timedRestart(h))) })
 	s.expectRun("code", "end", "")
 	s.expectRun("conf", "migrate", "")
-	start := timedRestart{"/dev/null", s.l.path("a", "started")}.Do()
-	recipes.Must(0, exec.Command("sh", "-c", string(start)).Run())
-	s.expectRun("", "", "migrate restart")
+	s.startByHand()
+	s.expectRun("", "", "migrate drain restart undrain")
+}
+
+func TestRestartFollowsAScriptThatComesAfterItAtAFlushInYAML(t *testing.T) {
+	t.Parallel()
+	s := newTwoStageSite(t,
+		func(s twoStageSite, h *recipes.Host) {
+			restartAtAFlush(s, h)
+			s.migrate(h)
+		},
+		func(s twoStageSite, h *recipes.Host) { s.set(h, "code").Notify(s.migrate(h), s.restart(h)) })
+	s.expectRun("code", "end", "")
+	s.expectRun("conf", "", "restart migrate restart")
+	s.l.expectNothingPending()
 }

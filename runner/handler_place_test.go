@@ -38,8 +38,9 @@ func (s service) install(h *recipes.Host) {
 	h.Task(s.l.word("a", "unit", s.unit)).Notify(s.restart(h))
 }
 
-func (s service) rollingRestart(h *recipes.Host) *recipes.Handler {
-	restart := s.restart(h)
+func (s service) rollingRestart(h *recipes.Host) *recipes.Handler { return s.withDrain(s.restart(h)) }
+
+func (s service) withDrain(restart *recipes.Handler) *recipes.Handler {
 	restart.Rolling = &recipes.Rolling{
 		Name:   "web",
 		Before: []tasks.Task{command.Run{Name: "drain", Script: s.step("drain", "true")}},

@@ -2,15 +2,17 @@ package converge
 
 import (
 	"context"
+	"slices"
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 )
 
-// link turns the leading plans into a chain. It ends after a reboot, and before anything that may turn out
-// differently once the earlier links are applied: a task that cannot be planned even from the output that it
-// expects, a change that is refused, or a second write to a file. It also ends before an upload, which may take long.
+// link turns the leading plans into a chain. It ends after a reboot, after a change that leaves a handler for a later
+// place, and before anything that may turn out differently once the earlier links are applied: a task that cannot be
+// planned even from the output that it expects, a change that is refused, or a second write to a file. It also ends
+// before an upload, which may take long.
 //
 // The host cannot run Plan, so it would go on after a change that has had the wrong effect. Where that matters
 // (see [plan.needsOrder]), such a change is the last one of its chain. The edits of a flow are an exception: they
@@ -35,7 +37,7 @@ func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err
 		}
 		links = append(links, l)
 		b.add(p, &l)
-		if p.change.Reboots > 0 {
+		if p.change.Reboots > 0 || p.leavesHandlerForLater() {
 			break
 		}
 	}
@@ -136,6 +138,12 @@ func (b *chainBuilder) add(p *plan, l *session.Link) {
 	if !hostVerifies {
 		b.unverified = p
 	}
+}
+
+// leavesHandlerForLater reports whether the next places of a handler may have to wait once the change has a result.
+func (p plan) leavesHandlerForLater() bool {
+	it := p.item
+	return p.changes() && (it.workAhead != noWork || slices.ContainsFunc(it.notify, it.leavesToUpdate))
 }
 
 // runsAsJob reports whether the change goes on if the connection is lost. One that needs the control node

@@ -271,8 +271,9 @@ func (del *delegation) notifyNow(ctx context.Context, remote plan, judged bool) 
 		return nil, nil
 	}
 	h := it.host
+	markers := it.markersToWrite() // first, since the host's record also gets their followers
 	note := h.record.noteDelegated(it, remote)
-	scripts := []session.Script{{Purpose: session.Notification, Body: note + ":", Notify: it.markersToWrite(), Timeout: h.fleet.cfg.TaskTimeout}}
+	scripts := []session.Script{{Purpose: session.Notification, Body: note + ":", Notify: markers, Timeout: h.fleet.cfg.TaskTimeout}}
 	if judged {
 		scripts = slices.Insert(scripts, 0, session.Script{Purpose: session.Listing, Body: program.ListRecords, Timeout: h.fleet.cfg.TaskTimeout})
 	}

@@ -82,6 +82,9 @@ func (h *Host) runFlow(ctx context.Context, it *item, work []*item) {
 		store: markerStore{ctx: ctx, host: h, startAccount: *cmp.Or(h.recipeAccount, &h.inventory)},
 		clock: taskClock{since: time.Now(), scripts: h.scriptTime},
 	}
+	if c := it.call(); c != nil {
+		d.store.declared = c.Handlers
+	}
 	err := fault.Protect(d.run)
 	d.reportRest(err != nil)
 	if unreachable, ok := errors.AsType[*program.Unreachable](err); ok {

@@ -68,7 +68,7 @@ func (d *driver) run() error {
 	around := &program.Surroundings{
 		Step: it.step, Handled: it.handled, CleansUp: it.cleansUp, Notices: slices.Clone(notices), Later: d.later, Memory: &h.fleet.memory,
 	}
-	before := markerForecast{maps.Clone(h.markers.pending), maps.Clone(h.markers.maybe)}
+	before := markerForecast{maps.Clone(h.markers.pending), maps.Clone(h.markers.maybe), maps.Clone(h.markers.forUpdate)}
 	result, known, err := it.call().Run(d.ctx, own, around)
 	result.Changed = d.result.Changed
 	d.result = result
@@ -147,7 +147,7 @@ func (d *driver) idleMarkers() ([]program.Marker, error) {
 func recordsOf(markers []program.Marker) []program.Record {
 	records := make([]program.Record, len(markers))
 	for i, m := range markers {
-		records[i].Name = m.Name
+		records[i] = program.Record{Name: m.Name, Origin: m.Origin}
 	}
 	return records
 }

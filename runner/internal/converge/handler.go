@@ -63,6 +63,7 @@ func (h *Host) matchMarkers(items ...*item) (changed bool) {
 		it.step.Task = m
 		it.task = m
 		it.revision++
+		h.order = nil
 		h.seen.drop(it)
 		changed = true
 	}
@@ -83,6 +84,10 @@ func (h *Host) matchAllMarkers() (changed bool) {
 
 // markersToWrite returns the markers that the item's change writes.
 func (it *item) markersToWrite() []program.Marker {
+	return it.host.handlers.toWrite(it.markersWithOrigins())
+}
+
+func (it *item) markersWithOrigins() []program.Marker {
 	it.noteFollowers()
 	markers := slices.Clone(it.notify)
 	for i, m := range markers {
@@ -90,7 +95,7 @@ func (it *item) markersToWrite() []program.Marker {
 			markers[i].Origin = it.originOf(m)
 		}
 	}
-	return it.host.handlers.toWrite(markers)
+	return markers
 }
 
 // recordsToWrite is like [item.markersToWrite], for a call whose steps may not have written them.
@@ -112,9 +117,12 @@ func (it *item) originOf(m program.Marker) program.Origin {
 // noteNotified accounts for the item's change: its handlers now run for this run's sake, unless it only renews them.
 func (it *item) noteNotified() {
 	for _, m := range it.notify {
-		if slices.Contains(it.renews, m.Name) {
+		switch {
+		case it.leavesToUpdate(m):
+			it.owner.leaveToUpdate(m)
+		case slices.Contains(it.renews, m.Name):
 			it.owner.handlers.noteRenewed(m)
-		} else {
+		default:
 			it.owner.handlers.setNotified(m, true)
 		}
 	}

@@ -98,6 +98,7 @@ func (p *pendingHandlers) involvesCopy(r program.Record) bool {
 func (d *driver) setAside(name string) error {
 	p := &d.host.handlers
 	copies := p.copiesFor(name)
+	p.keepFollowers(copies)
 	err := d.mark(true, copies)
 	if err != nil {
 		return err

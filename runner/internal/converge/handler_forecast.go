@@ -12,6 +12,8 @@ import (
 type markerForecast struct {
 	pending map[string]bool  // whether a marker will be pending; absent if that stays as it is
 	maybe   map[string]error // check mode: why a marker may become pending
+
+	forUpdate map[string]bool // see [item.leavesToUpdate]; it only counts for a marker that is absent from pending
 }
 
 func set[K comparable, V any](m *map[K]V, key K, value V) {
@@ -24,9 +26,12 @@ func set[K comparable, V any](m *map[K]V, key K, value V) {
 // add accounts for the change of an item.
 func (f *markerForecast) add(it *item) {
 	for _, m := range it.notify {
-		if it.mayChange() && !m.IsUpdate() {
+		switch {
+		case it.mayChange() && !m.IsUpdate():
 			set(&f.maybe, m.Name, dependsOn(it.step.Mention()))
-		} else {
+		case it.leavesToUpdate(m):
+			f.leaveToUpdate(m.Name)
+		default:
 			set(&f.pending, m.Name, true)
 		}
 	}
@@ -37,6 +42,13 @@ func (f *markerForecast) add(it *item) {
 			set(&f.pending, m.Name, false)
 		}
 		delete(f.maybe, m.Name)
+	}
+}
+
+func (f *markerForecast) leaveToUpdate(handler string) {
+	if !f.pending[handler] {
+		delete(f.pending, handler)
+		set(&f.forUpdate, handler, true)
 	}
 }
 
@@ -69,7 +81,7 @@ func (f *markerForecast) mayNotifyAll(branch *item, why error) {
 func (f *markerForecast) output(it *item) string {
 	if m := it.marker(); m != nil {
 		switch pending, known := f.pending[m.Name]; {
-		case pending:
+		case pending, !known && f.forUpdate[m.Name]:
 			return program.Pending
 		case known:
 			return program.NotPending

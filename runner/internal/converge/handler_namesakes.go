@@ -164,6 +164,9 @@ func (h *Host) matchNamesakes(ctx context.Context) error {
 	}
 	p := &h.handlers
 	changes := p.declared.match(h, p.unmatched)
+	p.keepFollowers(changes.SetAside)
+	restoreFollowers(changes.Restored, changes.Taken)
+	h.restoreRolling(changes.Restored)
 	if h.fleet.cfg.Check {
 		changes.SetAside = nil
 	} else {
@@ -184,6 +187,17 @@ func (h *Host) matchNamesakes(ctx context.Context) error {
 		h.noteMark(r.Name, true)
 	}
 	return nil
+}
+
+// restoreRolling keeps handlers in their rolling updates, although a copy only has the origin of one of its markers.
+func (h *Host) restoreRolling(restored []program.Record) {
+	for i, r := range restored {
+		note := handlerid.Then(r.Marker()) + inUpdateSuffix
+		isNoted := slices.ContainsFunc(restored, func(work program.Record) bool { return slices.Contains(work.Notes, note) })
+		if isNoted || h.rollsHandler(r.Origin.Stage, r.Name) {
+			restored[i].Origin.Rolling = true
+		}
+	}
 }
 
 func (h *Host) changeMarkers(ctx context.Context, changes handlerid.Changes) error {

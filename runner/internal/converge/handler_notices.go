@@ -22,6 +22,9 @@ func (it *item) trackMarkers(r report.Result) {
 	if m := it.marker(); m != nil && it.ofFlow != nil && it.result.Changed {
 		set(&it.owner.handlers.completed, m.Name, true)
 	}
+	if m := it.marker(); m != nil && it.result.Changed {
+		delete(it.owner.handlers.due, m.File())
+	}
 	it.trackOwnMarker(r)
 	it.trackNotified(r)
 }
@@ -91,7 +94,7 @@ func (d *driver) notice(m program.Marker) (n program.Notice) {
 	pending, foreseen := h.markers.pending[m.Name]
 	if !foreseen && d.store.pendingInStartAccount(m) {
 		pending = h.handlers.notified[m.File()]
-		n.Earlier = !h.handlers.notified[m.File()] && !h.hasPostponed(m.Name) && !d.cannotRunEarly(m)
+		n.Earlier = !h.handlers.notified[m.File()] && !h.hasPostponed(m.Name) && !d.cannotRunEarly(m) && !d.precedesUpdateOf(m)
 	}
 	// A lost worker may have removed the record before the journal had the handler's result.
 	if _, inYAML := m.Action.(program.Interpreted); inYAML && !foreseen && h.recovered() && h.handlers.notified[m.File()] {

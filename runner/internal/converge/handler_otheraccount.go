@@ -1,6 +1,7 @@
 package converge
 
 import (
+	"maps"
 	"path"
 	"slices"
 
@@ -12,6 +13,16 @@ import (
 // Each account has its own markers. So if a handler fails for the login user, a run with become finds nothing to do.
 //
 // Invariant: a run says so if root or the login user has a marker of one of its handlers, and it uses another account.
+
+// leaveAccount precedes a stage in another account, whose markers the places so far cannot have removed.
+func (h *Host) leaveAccount() {
+	done := slices.DeleteFunc(slices.Clone(h.items), func(it *item) bool { return !it.reported })
+	maps.DeleteFunc(h.handlers.origins, func(name string, _ program.Origin) bool { return !h.staysPendingAfter(done, name) })
+	clear(h.handlers.completed)
+	for _, it := range done {
+		it.inFormerAccount = true
+	}
+}
 
 // warnOfOtherAccounts follows all stages. A check also reports those handlers as not checked.
 func (h *Host) warnOfOtherAccounts() {

@@ -35,6 +35,7 @@ type pendingHandlers struct {
 	unclaimed map[string]program.Record   // markers of earlier runs that no handler has claimed yet
 	notified  map[string]bool             // markers that a recipe has notified in this run
 	renewed   map[string]bool             // those of them that only [item.renewHandlers] has added
+	due       map[string]bool             // those of them whose handler has not run since
 	uncertain map[string]bool             // markers that a failed change may or may not have left
 	failedBy  map[string]string           // markers that a failed script has left, with its title
 	cleared   map[string]bool             // markers whose handler a recipe has run
@@ -110,11 +111,13 @@ func (p *pendingHandlers) removeEverywhere(m program.Marker) { delete(p.accounts
 // setNotified says whether a handler is pending because of this run.
 func (p *pendingHandlers) setNotified(m program.Marker, notified bool) {
 	set(&p.notified, m.File(), notified)
+	set(&p.due, m.File(), notified)
 	delete(p.renewed, m.File())
 }
 
 // noteRenewed makes a handler due in this run, although an earlier one has made its change.
 func (p *pendingHandlers) noteRenewed(m program.Marker) {
+	set(&p.due, m.File(), true)
 	if !p.notified[m.File()] {
 		p.setNotified(m, true)
 		set(&p.renewed, m.File(), true)
@@ -192,9 +195,17 @@ func (p *pendingHandlers) inherit(m program.Marker) (_ program.Marker, found boo
 	for _, file := range slices.Sorted(maps.Keys(p.unclaimed)) {
 		var inherits bool
 		m, inherits = program.Inherit(m, p.unclaimed[file])
+		if inherits {
+			p.noteRenamed(p.unclaimed[file], m.Name)
+		}
 		found = found || inherits
 	}
 	return m, found
+}
+
+// noteRenamed makes the origin and the followers of a marker known under its new name.
+func (p *pendingHandlers) noteRenamed(r program.Record, name string) {
+	p.noteFound(program.Record{Name: name, Notes: p.followers[r.Name].found, Origin: r.Origin, Path: r.Path})
 }
 
 // claim notes that this run takes care of a marker, so that it is no longer reported as left over.

@@ -42,10 +42,10 @@ func (it *item) hasBetterPlace(origin program.Origin) bool {
 	if own < 0 {
 		return false
 	}
-	cause := causeAmong(all, name, origin)
-	if origin.Rolling && !it.rolls && it.precedesItsUpdate(all[own:], cause < 0) {
+	if origin.Rolling && !it.rolls && it.host.hasUpdateAhead(all, own, name, origin) {
 		return true
 	}
+	cause := causeAmong(all, name, origin)
 	later := placeAfter(all, cause, name)
 	if cause <= own || later < 0 {
 		return false
@@ -77,6 +77,12 @@ func causeAmong(all []*item, handler string, origin program.Origin) int {
 	return i
 }
 
+// onlySharesLine reports whether a result of [causeAmong] has another title and stage than the origin, as
+// when several stages call one function.
+func (it *item) onlySharesLine(origin program.Origin) bool {
+	return origin.Stage != "" && it.host.handlers.hide(it.stage) != origin.Stage && it.originTitle() != origin.Task
+}
+
 // placeAfter returns the index of the handler's first place after its cause, or -1.
 func placeAfter(all []*item, cause int, handler string) int {
 	for i := cause; cause >= 0 && i < len(all); i++ {
@@ -102,16 +108,29 @@ func (it *item) placeMarker() *program.Marker {
 	return it.marker()
 }
 
-// precedesItsUpdate reports whether a later place of the handler is a rolling update that has yet to begin on the
+// hasUpdateAhead reports whether a later place of the handler is a rolling update that has yet to begin on the
 // host. If the play still waits for a result, that place may be missing along with the cause.
-func (it *item) precedesItsUpdate(later []*item, lacksCause bool) bool {
-	h, name := it.host, it.marker().Name
+func (h *Host) hasUpdateAhead(all []*item, position int, name string, origin program.Origin) bool {
+	later := all[position:]
 	i := slices.IndexFunc(later, func(other *item) bool { return other.rolls && other.handles(name) })
 	if i >= 0 {
 		return later[i].awaitsItsTurn()
 	}
+	cause := causeAmong(all, name, origin)
+	lacksCause := cause < 0 || all[cause].onlySharesLine(origin)
 	isUpdate := func(r program.Record) bool { return strings.HasPrefix(r.Name, program.UpdatePrefix) }
 	return h.fleet.keepsResults && lacksCause && !slices.ContainsFunc(byName(h.handlers.found), isUpdate)
+}
+
+// precedesUpdateOf reports whether a flush in the flow has to leave a pending handler to its rolling update.
+func (d *driver) precedesUpdateOf(m program.Marker) bool {
+	h := d.host
+	origin := h.handlers.origins[m.Name]
+	if !origin.Rolling || d.flow.rolls {
+		return false
+	}
+	all := h.workInOrder()
+	return h.hasUpdateAhead(all, d.flow.positionIn(all), m.Name, origin)
 }
 
 // rollsHandler reports whether a stage runs a handler in a rolling update.

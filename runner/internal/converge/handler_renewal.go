@@ -1,6 +1,7 @@
 package converge
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/program"
@@ -9,7 +10,8 @@ import (
 // A change may only take effect through further work: a task with IfChanged, or a handler's script. If a run is
 // interrupted before that work, the change's later handlers may run first, or pass for done because of a reboot.
 //
-// Invariant: such work notifies those handlers again, so they follow it wherever they have run in between.
+// Invariant: such work notifies those handlers again, so they follow it wherever they have run in between. One that
+// belongs to the rolling update of another stage only becomes pending, as if an earlier run had left it.
 
 // renewHandlers adds those handlers to the ones that the item notifies. Call it before the item's work.
 func (it *item) renewHandlers() {
@@ -29,6 +31,7 @@ func (it *item) renewHandlers() {
 		place = placeAfter(all, position, own.Name)
 	}
 	wasPending = h.staysPendingAfter(all[:position], own.Name)
+	isFromUndo := origin == program.Origin{} // which repeats a restart itself, before the work
 	recorded := causeAmong(all, own.Name, origin)
 	for i, cause := range all[:position] {
 		if !cause.notifies(own.Name) {
@@ -40,19 +43,15 @@ func (it *item) renewHandlers() {
 				continue
 			}
 			handlerOrigin, handlerWasPending := h.handlers.origins[m.Name]
-			awaitsUpdate := handlerOrigin.Rolling && !h.rollsHandler(it.stage, m.Name) && h.staysPendingAfter(all[:position], m.Name)
-			if awaitsUpdate && !goesByTime(m.Action) { // otherwise it needs a new timestamp, or an earlier start would count
-				continue
-			}
 			// A marker only names the first of its causes. Another may have changed too, but a reboot is not repeated on that guess.
 			mayHaveChanged := !reboots(m) || i == recorded || i == causeAmong(all, m.Name, handlerOrigin)
 			bothWerePending := wasPending && handlerWasPending && mayHaveChanged
 			// A run in between may have done the handler, and failed before the work.
-			wasNotified := i == recorded || h.handlers.follows(own.Name, m)
-			mayHaveRunEarly := wasPending && wasNotified && it.mayRenewAfter(all[:i], m)
+			wasNotified := i == recorded && !cause.onlySharesLine(origin) || h.handlers.follows(own.Name, m)
+			mayHaveRunEarly := wasPending && wasNotified && it.mayRenew(m) && (isFromUndo || wouldRunHandler(all[:i], m.Name))
 			mayHaveStarted := cause.result.Changed && it.invalidatesEarlierStart(m)
 			if bothWerePending || mayHaveRunEarly || mayHaveStarted {
-				it.renew(m, cause.originOf(m))
+				it.renew(m, cmp.Or(it.rollingOrigin(own.Name, m, all[:position]), cause.originOf(m)))
 			}
 		}
 	}
@@ -65,29 +64,78 @@ func (it *item) renewHandlers() {
 // Of the handlers that its marker lists, it renews those that may have run already.
 func (it *item) renewFollowers(own string, all []*item, position int) {
 	handlers := &it.host.handlers
+	isAtFlush := it.ofFlow != nil && !all[position].isPlaceOf(own) // which may run other handlers first
 	for _, place := range all {
 		m := place.placeMarker()
-		if m == nil || !handlers.follows(own, *m) || it.notifies(m.Name) || !it.mayRenewAfter(all[:position], *m) {
+		if m == nil || !handlers.follows(own, *m) || it.notifies(m.Name) || !it.mayRenew(*m) {
 			continue
 		}
-		isRolling := slices.ContainsFunc(it.host.parts, func(p *Part) bool { return it.host.rollsHandler(p.Stage, m.Name) })
-		if isRolling || it.host.staysPendingAfter(all[:position], m.Name) {
-			continue // it would no longer wait for its rolling update, or for its cause
+		if !isAtFlush && !wouldRunHandler(all[:position], m.Name) {
+			continue
+		}
+		rolling := it.rollingOrigin(own, *m, all[:position])
+		if !rolling.Rolling && it.host.staysPendingAfter(all[:position], m.Name) {
+			continue // it would no longer wait for its cause
 		}
 		origin := handlers.origins[own]
 		cause := slices.IndexFunc(all, func(other *item) bool { return other.notifies(own) && other.notifies(m.Name) })
 		if cause >= 0 {
 			origin = all[cause].originOf(*m)
 		}
-		it.renew(*m, origin)
+		origin.Rolling = it.host.rollsHandler(origin.Stage, m.Name) // the script's own says nothing about that
+		it.renew(*m, cmp.Or(rolling, origin))
 	}
 }
 
-// mayRenewAfter reports whether a handler has to come back if it is gone, since one of the items may have run it
+// rollingOrigin returns the origin for a handler that has to follow the item's pending work, but in the rolling
+// update of another stage. For any other handler, it returns the zero value.
+func (it *item) rollingOrigin(own string, m program.Marker, earlier []*item) program.Origin {
+	h := it.host
+	ofHandler, ofWork := h.handlers.origins[m.Name], h.handlers.origins[own]
+	switch {
+	case h.rollsHandler(it.stage, m.Name):
+	case ofHandler.Rolling:
+		return ofHandler
+	case h.staysPendingAfter(earlier, m.Name): // its cause has no rolling update
+	case h.handlers.followsInUpdate(own, m) || h.rollsHandler(ofWork.Stage, m.Name):
+		ofWork.Rolling = true
+		return ofWork
+	}
+	return program.Origin{}
+}
+
+// leavesToUpdate reports whether the item renews one of its handlers for the rolling update of another stage.
+func (it *item) leavesToUpdate(m program.Marker) bool {
+	return m.Origin.Rolling && slices.Contains(it.renews, m.Name) && !it.host.rollsHandler(it.stage, m.Name)
+}
+
+// leaveToUpdate follows such a renewal. A handler that this run has notified keeps its place.
+func (h *Host) leaveToUpdate(m program.Marker) {
+	p := &h.handlers
+	if p.due[m.File()] {
+		return
+	}
+	p.setNotified(m, false)
+	p.addUnclaimed(program.Record{Name: m.Name})
+	left := p.unclaimed[m.File()]
+	if left.Origin.Rolling {
+		return
+	}
+	left.Origin = m.Origin
+	p.unclaimed[m.File()] = left
+	p.origins[m.Name] = m.Origin
+	for _, place := range h.items {
+		if place.handles(m.Name) {
+			place.precedesCause = nil
+		}
+	}
+}
+
+// mayRenew reports whether a handler may come back if it is gone, since an earlier place may have run it
 // in an earlier run. Work that may fail and stay pending without stopping the run would renew it in every run.
-func (it *item) mayRenewAfter(earlier []*item, m program.Marker) bool {
+func (it *item) mayRenew(m program.Marker) bool {
 	mayStayPending := it.handled && (it.when == nil || !it.step.IgnoreFailure)
-	return !mayStayPending && !reboots(m) && wouldRunHandler(earlier, m.Name)
+	return !mayStayPending && !reboots(m)
 }
 
 func (it *item) renew(m program.Marker, origin program.Origin) {
@@ -122,6 +170,9 @@ func (d *driver) keepRenewals(after *markerForecast) {
 	for _, handler := range d.flow.call().Handlers {
 		if d.host.handlers.renewed[handler.File()] && d.host.markers.pending[handler.Name] {
 			set(&after.pending, handler.Name, true)
+		}
+		if d.host.markers.forUpdate[handler.Name] && !d.host.markers.pending[handler.Name] {
+			after.leaveToUpdate(handler.Name)
 		}
 	}
 }
@@ -161,7 +212,7 @@ func (it *item) placeInRecipe() *item {
 // staysPendingAfter reports whether an earlier run has left a marker that is still there after the items.
 func (h *Host) staysPendingAfter(items []*item, marker string) bool {
 	_, wasPending := h.handlers.origins[marker]
-	isRemoved := slices.ContainsFunc(items, func(it *item) bool { return it.removesMarkerOf(marker) })
+	isRemoved := slices.ContainsFunc(items, func(it *item) bool { return it.removesMarkerOf(marker) && !it.inFormerAccount })
 	return wasPending && !isRemoved && !h.handlers.completed[marker]
 }
 

@@ -3,6 +3,7 @@ package converge
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -25,7 +26,8 @@ import (
 type markerStore struct {
 	ctx          context.Context
 	host         *Host
-	startAccount inventory.Host // the account that the flow starts in
+	startAccount inventory.Host     // the account that the flow starts in
+	declared     []program.Declared // the handlers of the recipe, if the flow is a call
 }
 
 // writeRecords writes records in the current account and in the one that the flow started in, and
@@ -129,7 +131,41 @@ func (s *markerStore) lacksInStartAccount(markers []program.Marker) bool {
 		return false
 	}
 	reachable := !h.refuses(start) && session.SameLogin(start.Connection, h.inventory.Connection)
-	return reachable && slices.ContainsFunc(markers, func(m program.Marker) bool { return !s.pendingInStartAccount(m) })
+	return reachable && slices.ContainsFunc(markers, func(m program.Marker) bool {
+		return !s.pendingInStartAccount(m) || s.outdatesCopy(markers, m)
+	})
+}
+
+// outdatesCopy reports whether a change with some markers has to rewrite one of them in the start account, since a
+// recipe only looks there. That copy may lack a follower, or have the time of an earlier change.
+func (s *markerStore) outdatesCopy(markers []program.Marker, m program.Marker) bool {
+	if m.Action == nil { // a record, which YAML may write for a handler in Go
+		return slices.ContainsFunc(s.declared, func(hd program.Declared) bool { return hd.Name == m.Name && goesByTime(hd.Action) })
+	}
+	return goesByTime(m.Action) || len(markers) > 1 && (m.IsCondition() || isScript(m))
+}
+
+// recordChange is like [markerStore.recordInStartAccount], for the markers of an item's change.
+func (s *markerStore) recordChange(it *item) error {
+	if !s.lacksInStartAccount(it.notify) {
+		return s.recordInStartAccount(it.notify)
+	}
+	markers := it.markersWithOrigins()
+	for i, m := range markers {
+		if s.outdatesCopy(it.notify, m) {
+			s.host.handlers.remove(s.startAccount, m) // so that it is written again
+		}
+		if m.Action != nil {
+			markers[i] = untimed(m) // the change may not be over yet
+		}
+	}
+	return s.recordInStartAccount(markers)
+}
+
+// untimed returns a marker that is written without a time, so that no start satisfies it.
+func untimed(m program.Marker) program.Marker {
+	notes := strings.FieldsFunc(program.Notes(m), func(r rune) bool { return r == '\n' })
+	return program.Record{Name: m.Name, Notes: notes, Origin: m.Origin}.Marker()
 }
 
 func (s *markerStore) pendingInStartAccount(m program.Marker) bool {
@@ -214,7 +250,7 @@ func (d *driver) beforeChange(p plan) error {
 	if d.Check() || !p.changes() {
 		return nil
 	}
-	return d.store.recordInStartAccount(p.item.notify)
+	return d.store.recordChange(p.item)
 }
 
 // afterChain does the same for the later steps of a chain, and for a delegated step. Only now is it
@@ -222,7 +258,7 @@ func (d *driver) beforeChange(p plan) error {
 func (d *driver) afterChain(items []*item) {
 	for _, it := range items {
 		if it.reported && it.result.Changed && !d.Check() {
-			_ = d.store.recordInStartAccount(it.notify) // the caller notices a canceled run
+			_ = d.store.recordChange(it) // the caller notices a canceled run
 		}
 	}
 }

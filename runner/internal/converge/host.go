@@ -58,6 +58,7 @@ type Host struct {
 	// Written around each round trip:
 	seen       observations
 	handlers   pendingHandlers
+	order      *workOrder // see [Host.indexedWork]; may be nil
 	record     hostRecord
 	applying   atomic.Pointer[item] // the item whose apply script is running
 	noSeries   bool                 // a series of files has timed out, so each file gets its own time

@@ -1,6 +1,7 @@
 package converge
 
 import (
+	"cmp"
 	"context"
 	"reflect"
 	"slices"
@@ -58,8 +59,13 @@ func (it *item) choosesAccount() bool {
 // restoreLogin has the host connect as a recipe expects, whatever flows have asked for, and whether
 // or not an earlier stage has become another user.
 func (h *Host) restoreLogin(in inventory.Host) {
-	if h.hasFlow() || h.differsInBecome(in) {
-		h.redirect(in)
+	if !h.hasFlow() && !h.differsInBecome(in) {
+		return
+	}
+	former := *cmp.Or(h.recipeAccount, &h.inventory)
+	h.redirect(in)
+	if !sameAccount(former, h.inventory) {
+		h.leaveAccount()
 	}
 }
 

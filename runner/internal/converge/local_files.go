@@ -243,6 +243,7 @@ func (it *item) runsScript() bool { return has(it.effects("").Alters, effect.Any
 // Withdraw takes back a part that has not started, because another build of it will run instead.
 func (p *Part) Withdraw() {
 	p.withdrawn = true
+	p.Host.order = nil
 	gone := map[*item]bool{}
 	for _, it := range descendants(slices.Concat(p.before, p.work, p.after, p.gate, p.marker)) {
 		gone[it] = true

@@ -258,8 +258,13 @@ func (r *hostRecord) identify(p plan) hostrecord.Change {
 func (it *item) place() string { return cmp.Or(it.step.Where().Place, it.step.Caller.String()) }
 
 func (it *item) notifiedMarkers() (markers []hostrecord.Marker) {
+	handlers := &it.owner.handlers
 	for _, m := range it.notify {
-		markers = append(markers, hostrecord.Marker{File: m.File(), Notes: program.Notes(it.owner.handlers.withID(m))})
+		notes := program.Notes(handlers.withID(m))
+		for _, note := range handlers.followers[m.Name].notes { // last, since an undo tells handlers apart by the first note
+			notes += note + "\n"
+		}
+		markers = append(markers, hostrecord.Marker{File: m.File(), Notes: notes})
 	}
 	return markers
 }

@@ -86,6 +86,7 @@ func (it *item) expand(r program.Result) *expansion {
 		}
 	}
 	it.expansion = e
+	it.host.order = nil
 	return e
 }
 

@@ -47,6 +47,7 @@ type item struct {
 	workAhead       pendingWork // see [item.pendingWorkAhead]
 	renews          []string    // the handlers that [item.renewHandlers] has added to notify
 	precedesUndrain bool        // see [Update.takeWaitingHandlers]
+	inFormerAccount bool        // see [Host.leaveAccount]
 
 	// Written by [observations]. The lookahead and the [probeIndex] only copy one, or give an empty one to
 	// an item without a probe.

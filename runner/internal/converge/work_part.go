@@ -37,6 +37,7 @@ func (h *Host) Add(stage string, of program.Part, standby bool) *Part {
 		gate: add(of.Gate, true), marker: add(of.End, standby),
 	}
 	h.parts = append(h.parts, p)
+	h.order = nil
 	h.description.add(p)
 	return p
 }
