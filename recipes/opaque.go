@@ -14,17 +14,11 @@ import (
 // A task or an action of the user's may keep a value in a function, or behind a lock. Two builds then look the same
 // whatever that value is, so hrun compares what their methods return.
 
-// isOpaque reports whether a task is such a one.
-func isOpaque(t tasks.Task) bool {
-	t = undelegated(t)
-	if t == nil {
-		return false
-	}
-	typ := reflect.TypeOf(t)
-	if typ.Kind() == reflect.Pointer {
-		typ = typ.Elem()
-	}
-	return !program.IsOwn(typ.PkgPath()+".") && stepid.Of(t).Partial
+// isOpaque reports whether a task of the user's has a function or a lock in the types of its own package.
+func isOpaque(t tasks.Task) bool { return stepid.HidesPart(undelegated(t), isUserTask) }
+
+func isUserTask(t reflect.Type) bool {
+	return !program.IsOwn(t.PkgPath()+".") && reflect.PointerTo(t).Implements(reflect.TypeFor[tasks.Task]())
 }
 
 // hidesContent reports whether the work's fields may be the same for different tasks of the user's.

@@ -3,6 +3,7 @@ package runner_test
 import (
 	"crypto/rand"
 	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
 	"sync"
@@ -245,5 +246,70 @@ func TestHiddenScriptsWithTheSameCauseWarn(t *testing.T) {
 				t.Errorf("%s, %q: warnings: %q; error: %v", name, causes, result.Warnings, err)
 			}
 		}
+	}
+}
+
+// loggedTask has all of its content in plain fields.
+type loggedTask struct {
+	tasks.Task
+	Log    *slog.Logger
+	Notify func()
+}
+
+func TestLateTaskOfAnEarlierStageLetsAfterGetANewFile(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		p.AddError(a.onWeb(p, func(h *recipes.Host) {
+			facts.Use(h, facts.Architecture(), h.Host, "use", func(facts.Machine) (tasks.Task, error) {
+				return command.Read{Name: "use", Script: "true"}, nil
+			})
+		}))
+		a.locally(p, "change", loggedTask{Task: a.run("printf new >dist/app"), Notify: func() {}})
+		text := a.read("dist/app")
+		return a.onWeb(p, func(h *recipes.Host) {
+			h.After(h.Task(command.Read{Name: "ask", Script: "printf yes"}), func(h *recipes.Host, r recipes.Result) error {
+				if r.Stdout == "yes" {
+					h.Do(file.Content{Path: a.dir + "/out/app", Body: text})
+				}
+				return nil
+			})
+		})
+	})
+	a.write("dist/app", "old")
+	_, err := a.client.Apply(t.Context(), a)
+	if got := a.read("out/app"); err != nil || got != "new" {
+		t.Errorf("the host has %q; error: %v", got, err)
+	}
+}
+
+func TestLoggerHidesNoContent(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		p.AddError(p.On("web", adding(file.Content{Path: a.dir + "/out/id", Body: rand.Text()})))
+		if _, known := ask(p, "one"); !known {
+			return nil
+		}
+		return p.On("web", adding(loggedTask{Task: file.Content{Path: a.dir + "/out/app"}, Log: slog.Default()}))
+	})
+	result, err := a.client.Apply(t.Context(), a)
+	if err != nil || len(result.Warnings) > 0 {
+		t.Errorf("warnings: %q; error: %v", result.Warnings, err)
+	}
+}
+
+func TestOldValueThatAHandlerInYAMLDoesNotUseStands(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		old := a.read("dist/app")
+		return a.onWeb(p, func(h *recipes.Host) {
+			const yaml = "{name: write, copy: {content: fixed, dest: '{{ path }}'}}"
+			write := playbook.Handler(h, yaml, vars.Named("unused", old), vars.Named("path", a.dir+"/out/app"))
+			h.Task(a.run("printf new >dist/app")).On(recipes.ControlNode(p.Inventory)).Notify(write)
+		})
+	})
+	a.write("dist/app", "old")
+	_, err := a.client.Apply(t.Context(), a)
+	if got := a.read("out/app"); err != nil || got != "fixed" {
+		t.Errorf("the host has %q; error: %v", got, err)
 	}
 }

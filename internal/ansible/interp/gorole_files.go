@@ -365,7 +365,7 @@ var errVarying = errors.New("the task may be out of date: it differs in each bui
 
 var errIncomplete = errors.New("after a local change, the role needs a fact that fails or a lookup with effects; make the file before the role")
 
-var errOpaque = errors.New("it uses a local file that may have changed, and has a function or a lock, so hrun cannot compare it; keep the content in a plain field")
+var errOpaque = errors.New("it uses a local file that may have changed, and has a function or a lock, so hrun cannot compare it; make the file before the role")
 
 // checkLocalFiles returns an error if the call belongs to a step that is out of date, or cannot be tested.
 func checkLocalFiles(c *call) error {

@@ -38,7 +38,7 @@ func (b *builtSteps) dataOf(work *GoWork, s *program.Step) any {
 func (b *builtSteps) dataOfYAML(s *program.Step, y *GoYAML) []any {
 	source, text := sourceOfYAML(s)
 	words := wordsOf(text)
-	used := y.variables()
+	used := variablesOf(y.Vars)
 	maps.DeleteFunc(used, func(name string, _ any) bool {
 		return !slices.Contains(words, name) && !b.indirect[variableUse{text, name}]
 	})
@@ -58,12 +58,12 @@ func wordsOf(text string) []string {
 	return strings.FieldsFunc(text, func(r rune) bool { return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r) })
 }
 
-func (y *GoYAML) variables() map[string]any {
+func variablesOf(given vars.Ranked) map[string]any {
 	all := map[string]any{}
-	for _, e := range slices.Concat(y.Vars.Defaults.Pairs, y.Vars.Vars.Pairs, y.Vars.Included.Pairs) {
+	for _, e := range slices.Concat(given.Defaults.Pairs, given.Vars.Pairs, given.Included.Pairs) {
 		all[e.Key] = e.Value
 	}
-	for name, v := range withLocals(y.Vars.Set, y.Vars.Locals).All {
+	for name, v := range withLocals(given.Set, given.Locals).All {
 		all[name.(string)] = v
 	}
 	return all
@@ -78,7 +78,7 @@ func (b *builtSteps) noteIndirectUses(c *call, s *program.Step) bool {
 	_, text := sourceOfYAML(s)
 	words, read := wordsOf(text), namesReadBy(c)
 	known := len(b.indirect)
-	for name := range b.work.YAML(s).variables() {
+	for name := range variablesOf(b.work.YAML(s).Vars) {
 		if read[name] && !slices.Contains(words, name) {
 			b.indirect[variableUse{text, name}] = true
 		}

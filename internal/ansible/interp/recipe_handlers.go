@@ -5,11 +5,14 @@ import (
 	"errors"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -36,8 +39,25 @@ func (f *Frame) Handler(w *Written, given func() (vars.Ranked, error)) program.I
 	return program.Interpreted{Text: w.sum, Frame: f, Source: s}
 }
 
-// Values implements [program.HandlerSource].
-func (s *Single) Values() any { return s.Vars }
+// Values implements [program.HandlerSource]. A role usually passes all of its variables, so it returns only those that
+// the handler names, directly or through another. It returns all if the handler may read a file or compute a name.
+func (s *Single) Values() any {
+	all, named := variablesOf(s.Vars), map[string]any{}
+	words := wordsOf(strings.Join(stepid.Of(s.Node).Texts, " "))
+	for i := 0; i < len(words); i++ {
+		if readsAnyVariable().MatchString(words[i]) {
+			return all
+		}
+		v, isVariable := all[words[i]]
+		if _, seen := named[words[i]]; isVariable && !seen {
+			named[words[i]] = v
+			words = append(words, wordsOf(strings.Join(stepid.Of(v).Texts, " "))...)
+		}
+	}
+	return named
+}
+
+var readsAnyVariable = lazyregexp.New(`^(template|(include|import)_(tasks|role)|lookup|query|q|vars|hostvars)$`)
 
 // addHandlers gives the walker the recipe's handlers, before any others.
 func (f *Frame) addHandlers(w *walker) {

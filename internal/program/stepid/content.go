@@ -133,7 +133,7 @@ func (r *reader) fields(v reflect.Value) {
 		return
 	}
 	for field, f := range v.Fields() {
-		if field.Tag.Get("digest") == "-" || field.Tag.Get("definition") == "-" || f.IsZero() {
+		if isLeftOut(field) || f.IsZero() {
 			continue
 		}
 		r.Texts = append(r.Texts, field.Name)
@@ -143,4 +143,8 @@ func (r *reader) fields(v reflect.Value) {
 			r.Secrets = append(r.Secrets, r.Texts[from:]...)
 		}
 	}
+}
+
+func isLeftOut(field reflect.StructField) bool {
+	return field.Tag.Get("digest") == "-" || field.Tag.Get("definition") == "-"
 }

@@ -48,6 +48,7 @@ type source struct {
 	positions *token.FileSet
 	files     []*ast.File
 	names     types.Info
+	methods   map[string][]ast.Node // by name
 }
 
 // parse returns the package that has the calls. A directory may also have its external tests.
@@ -99,6 +100,14 @@ func (s *source) resolve() {
 	s.names = types.Info{Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{}}
 	config := types.Config{Error: func(error) {}}
 	_, _ = config.Check("", s.positions, s.files, &s.names)
+	s.methods = map[string][]ast.Node{}
+	for _, file := range s.files {
+		for _, declaration := range file.Decls {
+			if f, is := declaration.(*ast.FuncDecl); is && f.Recv != nil && f.Body != nil {
+				s.methods[f.Name.Name] = append(s.methods[f.Name.Name], f)
+			}
+		}
+	}
 }
 
 // variableOf returns nil unless the identifier names a package variable.

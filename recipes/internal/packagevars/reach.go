@@ -9,7 +9,7 @@ import (
 // function is code that a build runs, or that it leaves for the run to call.
 type function struct {
 	node ast.Node // a declaration or a literal
-	late bool
+	late bool     // or the build only may run it
 }
 
 // usesFrom reads the functions that have some calls, and all that those refer to.
@@ -31,6 +31,9 @@ func (s *source) usesFrom(calls []Place) *uses {
 			if id, isName := n.(*ast.Ident); isName {
 				for _, node := range bodies[origin(s.names.Uses[id])] {
 					queue = append(queue, function{node, late})
+				}
+				for _, node := range s.implementationsOf(id, around[len(around)-1]) {
+					queue = append(queue, function{node, true})
 				}
 			}
 			return true
@@ -90,6 +93,20 @@ func (s *source) functionsByObject() map[types.Object][]ast.Node {
 		})
 	}
 	return all
+}
+
+// implementationsOf returns the package's methods that a selector may call through an interface or an imported type.
+func (s *source) implementationsOf(id *ast.Ident, outer ast.Node) []ast.Node {
+	selector, _ := outer.(*ast.SelectorExpr)
+	if selector == nil || selector.Sel != id || id.Name == "On" || id.Name == "Build" {
+		return nil
+	}
+	method, _ := s.names.Uses[id].(*types.Func)
+	isAbstract := method != nil && method.Signature().Recv() != nil && types.IsInterface(method.Signature().Recv().Type())
+	if s.names.Uses[id] != nil && !isAbstract {
+		return nil
+	}
+	return s.methods[id.Name]
 }
 
 // literalOf returns the function that a value is, also as a RoleFunc, or nil.

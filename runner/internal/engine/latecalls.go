@@ -179,8 +179,12 @@ func (l *lateCheck) addDeferred(to work, play *recipes.Play, of map[site]bool) {
 		return
 	}
 	for _, s := range stagesOf(play, 0, len(play.Stages)).steps() {
-		if at := (site{s.Host, s.Line}); of[at] && s.Made != nil {
-			to[at] = append(to[at], madeBy([]stepid.Step{s}, l.asked)...)
+		at := site{s.Host, s.Line}
+		if !of[at] {
+			continue
+		}
+		for _, made := range madeBy([]stepid.Step{s}, l.asked) { // none if its fields differ, which the listed steps show
+			to[at] = append(to[at], made)
 		}
 	}
 }

@@ -3,11 +3,13 @@ package engine
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/cachedfile"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
 )
 
@@ -70,15 +72,25 @@ func (c *comparison) repeatsStagesRun() bool {
 	if len(c.renewed.Stages) != len(c.last.Stages) {
 		return false
 	}
-	mayVary := func(s stepid.Step) bool { return s.Late || s.HasTime() }
+	mayVary := func(s stepid.Step) bool { return s.Late && s.Made == nil || s.HasTime() }
 	for at := range c.at + 1 {
-		ran, now := stepsOf(c.last, at), stepsOf(c.renewed.Play, at)
+		ran, now := c.stepsAndMade(c.last, at), c.stepsAndMade(c.renewed.Play, at)
 		sameName := c.last.Stages[at].Name == c.renewed.Stages[at].Name && !stepid.Of(c.last.Stages[at].Name).HasTime()
 		if !sameName || len(ran) != len(now) || len(stepid.Except(ran, now)) > 0 || slices.ContainsFunc(ran, mayVary) {
 			return false
 		}
 	}
 	return true
+}
+
+// stepsAndMade returns the steps of a stage that has run, and what the late ones make of the run's answers.
+func (c *comparison) stepsAndMade(play *recipes.Play, stage int) []stepid.Step {
+	answers := maps.Clone(c.answers)
+	maps.Insert(answers, program.OutlineOf(c.last.Context()).Answers.Range)
+	steps := stepsOf(play, stage)
+	late := slices.DeleteFunc(slices.Clone(steps), func(s stepid.Step) bool { return !s.Late })
+	c.collected.Isolate(func() { steps = append(steps, madeBy(late, answers)...) })
+	return steps
 }
 
 // wantedVersion asks the steps that have run, and the late ones that follow.

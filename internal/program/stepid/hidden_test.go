@@ -1,0 +1,47 @@
+package stepid
+
+import (
+	"io"
+	"log/slog"
+	"reflect"
+	"sync"
+	"testing"
+)
+
+type holder struct {
+	Text    string
+	Parts   []any
+	ByName  map[string]*holder
+	Make    func()
+	Ignored func() `digest:"-"`
+}
+
+type guarded struct{ mu sync.Mutex }
+
+func TestHidesPart(t *testing.T) {
+	circular := &holder{}
+	circular.Parts = []any{circular, [1]*holder{circular}}
+	circular.ByName = map[string]*holder{"self": circular}
+	locked := &guarded{}
+	locked.mu.Lock()
+	defer locked.mu.Unlock()
+	for name, c := range map[string]struct {
+		value any
+		want  bool
+	}{
+		"nothing":             {nil, false},
+		"a nil pointer":       {(*holder)(nil), false},
+		"plain data":          {holder{Text: "a", Parts: []any{1, []byte("b"), nil, make(chan int)}}, false},
+		"itself":              {circular, false},
+		"a logger":            {holder{Parts: []any{slog.New(slog.NewTextHandler(io.Discard, nil))}}, false},
+		"a field left out":    {holder{Ignored: func() {}}, false},
+		"a function":          {holder{Make: func() {}}, true},
+		"a function in a map": {&holder{ByName: map[string]*holder{"a": {}, "b": {Make: func() {}}}}, true},
+		"a lock":              {holder{Parts: []any{locked}}, true},
+	} {
+		got := HidesPart(c.value, func(t reflect.Type) bool { return t == reflect.TypeFor[holder]() })
+		if got != c.want {
+			t.Errorf("%s: got %t, want %t", name, got, c.want)
+		}
+	}
+}
