@@ -2,6 +2,7 @@ package runner_test
 
 import (
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
 	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 )
@@ -169,6 +171,42 @@ func TestStartBeforeAChangeInAnotherAccountDoesNotCountAsItsRestart(t *testing.T
 	s.expectRun("code", "end", "")
 	s.startByHand()
 	s.expectRun("code", "", "restart")
+}
+
+// The change in between gives the marker a time, which the start that follows it would satisfy.
+func TestEachTurnOfAnotherAccountOutdatesAnEarlierStart(t *testing.T) {
+	t.Parallel()
+	s := newTwoStageSite(t,
+		func(twoStageSite, *recipes.Host) {},
+		func(s twoStageSite, h *recipes.Host) {
+			restart := s.timedRestart(h)
+			s.setInOtherAccount(h, "schema").Notify(restart)
+			s.set(h, "conf").Notify(restart)
+			h.Task(command.Run{Name: "start", Script: timedRestart{os.DevNull, s.l.path("a", "started")}.Do()})
+			s.setInOtherAccount(h, "code").Notify(restart)
+		})
+	s.expectRun("schema conf code", "", "restart")
+}
+
+func TestChangesInAnotherAccountShareOneCopyOfTheirMarker(t *testing.T) {
+	t.Parallel()
+	trips := func(timed bool) int {
+		l := newLab(t, "a")
+		summary := recipes.Must(l.apply(t.Context(), runner.Options{}, everywhere(func(h *recipes.Host) {
+			var action tasks.Action = command.Action{Script: "true"}
+			if timed {
+				action = timedRestart{l.path("a", "log"), l.path("a", "started")}
+			}
+			restart := h.Handler("restart", action)
+			for i := range 10 {
+				playbook.Task(h, fmt.Sprintf(`{copy: {dest: "%s%d", content: x}, vars: {hrun_state: %q}}`, l.path("a", "f"), i, l.dir+"/other")).Notify(restart)
+			}
+		})))
+		return summary.Hosts["a"].Trips
+	}
+	if plain, timed := trips(false), trips(true); timed > plain+1 {
+		t.Errorf("%d round trips with a restart that goes by time, and %d with a script", timed, plain)
+	}
 }
 
 func TestStartBeforeANotificationInAnotherAccountDoesNotCountAsItsRestart(t *testing.T) {

@@ -137,3 +137,25 @@ func TestFlushInYAMLLeavesAPendingRestartToItsRollingUpdate(t *testing.T) {
 	s.expectRun("code", "end", "")
 	s.expectRun("", "", "drain restart undrain")
 }
+
+func TestPendingRestartRunsInTheNextVersionOfItsStage(t *testing.T) {
+	t.Parallel()
+	s := newTwoStageSite(t, nil, nil)
+	site := func(version string, restart func(*recipes.Host) *recipes.Handler) recipe {
+		return func(p *recipes.Play) error {
+			var end recipes.Step
+			p.Stage("deploy "+version, p.Inventory.Hosts(), asRole(func(h *recipes.Host) {
+				h.Task(s.l.word("a", "release-"+version, "1")).Notify(restart(h))
+				end = s.failIfBroken(h, "end")
+			}))
+			if _, known := p.Result(end); known {
+				p.Stage("report", p.Inventory.Hosts(), asRole(func(h *recipes.Host) { s.failIfBroken(h, "report") }))
+			}
+			return nil
+		}
+	}
+	s.expectRunOf(site("1", s.rollingRestart), "", "end", "")
+	s.l.write("a", "release-2", "1\n")
+	s.expectRunOf(site("2", s.restart), "", "", "restart")
+	s.l.expectNothingPending()
+}

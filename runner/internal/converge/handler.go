@@ -84,6 +84,7 @@ func (h *Host) matchAllMarkers() (changed bool) {
 
 // markersToWrite returns the markers that the item's change writes.
 func (it *item) markersToWrite() []program.Marker {
+	it.host.handlers.copied.noteWrite(it.host.inventory)
 	return it.host.handlers.toWrite(it.markersWithOrigins())
 }
 

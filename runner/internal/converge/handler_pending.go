@@ -46,6 +46,7 @@ type pendingHandlers struct {
 	completed map[string]bool           // the names of those whose work a flow has done or planned
 	firstBoot string                    // the boot ID at the first listing
 
+	copied   untimedCopies
 	repeated []hostrecord.Repeat // see [plan.trackRepeats]
 
 	// For namesakes, by name:

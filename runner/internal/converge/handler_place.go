@@ -78,9 +78,13 @@ func causeAmong(all []*item, handler string, origin program.Origin) int {
 }
 
 // onlySharesLine reports whether a result of [causeAmong] has another title and stage than the origin, as
-// when several stages call one function.
+// when several stages call one function. The name of a stage may hold a version, so words with a digit do not count.
 func (it *item) onlySharesLine(origin program.Origin) bool {
-	return origin.Stage != "" && it.host.handlers.hide(it.stage) != origin.Stage && it.originTitle() != origin.Task
+	words := func(stage string) []string {
+		return slices.DeleteFunc(strings.Fields(stage), func(word string) bool { return strings.ContainsAny(word, "0123456789") })
+	}
+	isSameStage := origin.Stage == "" || slices.Equal(words(it.host.handlers.hide(it.stage)), words(origin.Stage))
+	return !isSameStage && it.originTitle() != origin.Task
 }
 
 // placeAfter returns the index of the handler's first place after its cause, or -1.

@@ -116,14 +116,17 @@ func (s *markerStore) recordInStartAccount(markers []program.Marker) error {
 	if len(markers) == 0 {
 		return nil
 	}
+	var missing []program.Marker
 	if s.lacksInStartAccount(markers) {
-		missing := h.handlers.add(s.startAccount, markers...)
+		missing = h.handlers.add(s.startAccount, markers...)
+	}
+	if len(missing) > 0 {
 		s.runAs(s.startAccount, session.Script{Body: ":", Notify: h.handlers.toWrite(missing)}, "record a pending handler")
 	}
 	return s.ctx.Err()
 }
 
-// lacksInStartAccount reports whether one of the markers has yet to be recorded in another account than the current one.
+// lacksInStartAccount reports whether the start account is another one, and has no current copy of one of the markers.
 func (s *markerStore) lacksInStartAccount(markers []program.Marker) bool {
 	h := s.host
 	start := s.startAccount
@@ -132,7 +135,7 @@ func (s *markerStore) lacksInStartAccount(markers []program.Marker) bool {
 	}
 	reachable := !h.refuses(start) && session.SameLogin(start.Connection, h.inventory.Connection)
 	return reachable && slices.ContainsFunc(markers, func(m program.Marker) bool {
-		return !s.pendingInStartAccount(m) || s.outdatesCopy(markers, m)
+		return !s.pendingInStartAccount(m) || s.outdatesCopy(markers, m) && !h.handlers.copied.has(markers)
 	})
 }
 
@@ -159,7 +162,38 @@ func (s *markerStore) recordChange(it *item) error {
 			markers[i] = untimed(m) // the change may not be over yet
 		}
 	}
-	return s.recordInStartAccount(markers)
+	err := s.recordInStartAccount(markers)
+	s.host.handlers.copied.add(s.startAccount, it.notify)
+	return err
+}
+
+// untimedCopies are the lists of markers that the current stage has written in its start account for changes in
+// others. Further changes with the same list need no round trip, until the start account has a change of its own.
+type untimedCopies struct {
+	account inventory.Host
+	lists   map[string]bool // by [keyOfMarkers]
+}
+
+func (c *untimedCopies) add(account inventory.Host, markers []program.Marker) {
+	c.account = account
+	set(&c.lists, keyOfMarkers(markers), true)
+}
+
+func (c *untimedCopies) has(markers []program.Marker) bool { return c.lists[keyOfMarkers(markers)] }
+
+// noteWrite precedes a change that writes markers in an account, and gives them its time.
+func (c *untimedCopies) noteWrite(in inventory.Host) {
+	if len(c.lists) > 0 && sameAccount(in, c.account) {
+		clear(c.lists)
+	}
+}
+
+func keyOfMarkers(markers []program.Marker) string {
+	var files []string
+	for _, m := range markers {
+		files = append(files, m.File())
+	}
+	return strings.Join(files, "/")
 }
 
 // untimed returns a marker that is written without a time, so that no start satisfies it.

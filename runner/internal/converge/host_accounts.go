@@ -59,6 +59,7 @@ func (it *item) choosesAccount() bool {
 // restoreLogin has the host connect as a recipe expects, whatever flows have asked for, and whether
 // or not an earlier stage has become another user.
 func (h *Host) restoreLogin(in inventory.Host) {
+	clear(h.handlers.copied.lists)
 	if !h.hasFlow() && !h.differsInBecome(in) {
 		return
 	}
