@@ -183,8 +183,9 @@ func (l *lateCheck) addDeferred(to work, play *recipes.Play, of map[site]bool) {
 		if !of[at] {
 			continue
 		}
-		for _, made := range madeBy([]stepid.Step{s}, l.asked) { // none if its fields differ, which the listed steps show
-			to[at] = append(to[at], made)
+		made := madeBy([]stepid.Step{s}, l.asked)
+		if len(made) > 0 { // otherwise its fields differ, which the listed steps show
+			to[at] = append(to[at], made...)
 		}
 	}
 }
