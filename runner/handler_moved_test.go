@@ -247,3 +247,27 @@ func TestRestartFollowsAMigrationOfAStageInAnotherAccount(t *testing.T) {
 		s.l.expectNothingPending()
 	}
 }
+
+// The stage in between has a place of the migration, but in an account that does not have its marker.
+func TestRestartFollowsAMigrationAcrossAStageInAnotherAccount(t *testing.T) {
+	t.Parallel()
+	s := newTwoStageSite(t, nil, nil)
+	site := recipe(func(p *recipes.Play) error {
+		hosts := p.Inventory.Hosts()
+		become := asRole(func(h *recipes.Host) { h.Connection.State = s.l.dir + "/state-other" })
+		p.Stage("hello", hosts, asRole(func(h *recipes.Host) {
+			playbook.Task(h, "debug: {msg: hello}") // only then does a stage get its own state directory
+		}))
+		p.Stage("schema", hosts, become, asRole(func(h *recipes.Host) { s.set(h, "schema").Notify(s.migrate(h), s.restart(h)) }))
+		p.Stage("conf", hosts, asRole(func(h *recipes.Host) { restartAtAFlush(s, h) }))
+		p.Stage("code", hosts, asRole(func(h *recipes.Host) {
+			s.set(h, "code").Notify(s.migrate(h), s.restart(h))
+			s.failIfBroken(h, "end")
+		}))
+		return nil
+	})
+	s.expectRunOf(site, "code", "end", "")
+	s.expectRunOf(site, "conf", "", "restart migrate restart")
+	s.expectRunOf(site, "", "", "")
+	s.l.expectNothingPending()
+}

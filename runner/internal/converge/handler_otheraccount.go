@@ -1,12 +1,12 @@
 package converge
 
 import (
-	"maps"
 	"path"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -15,10 +15,23 @@ import (
 // Invariant: a run says so if root or the login user has a marker of one of its handlers, and it uses another account.
 
 // leaveAccount precedes a stage in another account, whose markers the places so far cannot have removed.
-func (h *Host) leaveAccount() {
+func (h *Host) leaveAccount(former inventory.Host) {
+	p := &h.handlers
 	done := slices.DeleteFunc(slices.Clone(h.items), func(it *item) bool { return !it.reported })
-	maps.DeleteFunc(h.handlers.origins, func(name string, _ program.Origin) bool { return !h.staysPendingAfter(done, name) })
-	clear(h.handlers.completed)
+	for name := range p.origins {
+		if h.staysPendingAfter(done, name) {
+			continue
+		}
+		others := slices.DeleteFunc(p.foundIn[name], func(in inventory.Host) bool { return sameAccount(in, former) })
+		if p.completed[name] { // a flow removes it from all accounts
+			others = nil
+		}
+		set(&p.foundIn, name, others)
+		if len(others) == 0 {
+			delete(p.origins, name)
+		}
+	}
+	clear(p.completed)
 	for _, it := range done {
 		it.inFormerAccount = true
 	}

@@ -41,10 +41,11 @@ type pendingHandlers struct {
 	cleared   map[string]bool             // markers whose handler a recipe has run
 	removed   map[string]bool             // markers that [pendingHandlers.removalAfter] has removed
 
-	origins   map[string]program.Origin // of the markers of earlier runs, by name, even once they are rewritten or removed
-	followers map[string]followers      // by the name of a marker
-	completed map[string]bool           // the names of those whose work a flow has done or planned
-	firstBoot string                    // the boot ID at the first listing
+	origins   map[string]program.Origin   // of the markers of earlier runs, by name, even once they are rewritten or removed
+	foundIn   map[string][]inventory.Host // the accounts that have had those, until a stage there has removed them
+	followers map[string]followers        // by the name of a marker
+	completed map[string]bool             // the names of those whose work a flow has done or planned
+	firstBoot string                      // the boot ID at the first listing
 
 	copied   untimedCopies
 	repeated []hostrecord.Repeat // see [plan.trackRepeats]
@@ -134,6 +135,7 @@ func (p *pendingHandlers) addLeftover(in inventory.Host, l leftover) {
 			continue
 		}
 		p.add(in, m)
+		set(&p.foundIn, m.Name, append(p.foundIn[m.Name], in))
 		known := p.unclaimed[file]
 		set(&p.unclaimed, file, program.Record{
 			Name:   m.Name,

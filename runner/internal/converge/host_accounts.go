@@ -66,7 +66,7 @@ func (h *Host) restoreLogin(in inventory.Host) {
 	former := *cmp.Or(h.recipeAccount, &h.inventory)
 	h.redirect(in)
 	if !sameAccount(former, h.inventory) {
-		h.leaveAccount()
+		h.leaveAccount(former)
 	}
 }
 
