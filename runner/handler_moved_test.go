@@ -3,6 +3,7 @@ package runner_test
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -270,4 +271,38 @@ func TestRestartFollowsAMigrationAcrossAStageInAnotherAccount(t *testing.T) {
 	s.expectRunOf(site, "conf", "", "restart migrate restart")
 	s.expectRunOf(site, "", "", "")
 	s.l.expectNothingPending()
+}
+
+// A marker that stayed there would make a later run in that account repeat the work.
+func TestCompletedWorkLeavesNoMarkerInTheAccountOfItsCause(t *testing.T) {
+	t.Parallel()
+	for want, follow := range map[string]func(twoStageSite, *recipes.Host, recipes.Step){
+		"restart":               func(s twoStageSite, h *recipes.Host, cause recipes.Step) { cause.Notify(s.restart(h)) },
+		"drain restart undrain": func(s twoStageSite, h *recipes.Host, cause recipes.Step) { cause.Notify(s.rollingRestart(h)) },
+		"migrate": func(s twoStageSite, h *recipes.Host, cause recipes.Step) {
+			h.Task(command.Run{Name: "migrate", Script: s.step("migrate", "true")}).IfChanged(cause)
+		},
+	} {
+		t.Run(want, func(t *testing.T) {
+			t.Parallel()
+			s := newTwoStageSite(t, nil, nil)
+			site := everywhere(func(h *recipes.Host) {
+				cause := s.setInOtherAccount(h, "code")
+				s.failIfBroken(h, "end")
+				follow(s, h, cause)
+			})
+			expectNoCopy := func() {
+				t.Helper()
+				if left := recipes.Must(filepath.Glob(s.l.dir + "/other/owed/to-*")); len(left) > 0 {
+					t.Errorf("the other account has %q", left)
+				}
+			}
+			s.expectRunOf(site, "code", "", want)
+			expectNoCopy()
+			s.expectRunOf(site, "code", "end", "")
+			s.expectRunOf(site, "", "", want)
+			expectNoCopy()
+			s.l.expectNothingPending()
+		})
+	}
 }

@@ -1,12 +1,16 @@
 package converge
 
 import (
+	"cmp"
+	"context"
+	"maps"
 	"path"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -17,6 +21,7 @@ import (
 // leaveAccount precedes a stage in another account, whose markers the places so far cannot have removed.
 func (h *Host) leaveAccount(former inventory.Host) {
 	p := &h.handlers
+	p.stageAccounts = append(p.stageAccounts, former)
 	done := slices.DeleteFunc(slices.Clone(h.items), func(it *item) bool { return !it.reported })
 	for name := range p.origins {
 		if h.staysPendingAfter(done, name) {
@@ -35,6 +40,45 @@ func (h *Host) leaveAccount(former inventory.Host) {
 	for _, it := range done {
 		it.inFormerAccount = true
 	}
+}
+
+// EndStage removes the markers that tasks in YAML have left in other accounts, if the stage has done their work in
+// its own. [driver.dropCopies] does that earlier, but not for a task with IfChanged or a rolling update.
+func (f *Fleet) EndStage(ctx context.Context, hosts []*Host) {
+	hosts = slices.DeleteFunc(slices.Clone(hosts), func(h *Host) bool { return len(h.needlessCopies()) == 0 })
+	if len(hosts) == 0 || ctx.Err() != nil {
+		return
+	}
+	f.Locally(Forks, hosts, func(h *Host) {
+		store := markerStore{ctx: ctx, host: h}
+		for _, c := range h.needlessCopies() {
+			store.runAs(c.account, session.Script{Body: c.marker.Remove()}, "remove the record of handler "+c.marker.Name)
+			h.handlers.remove(c.account, c.marker)
+		}
+	})
+}
+
+type markerCopy struct {
+	account inventory.Host
+	marker  program.Marker
+}
+
+// needlessCopies leaves out the accounts of earlier stages, whose markers are their own.
+func (h *Host) needlessCopies() (all []markerCopy) {
+	p := &h.handlers
+	if len(p.cleared) == 0 || h.Failed() || h.recovered() { // a new worker does not know all markers
+		return nil
+	}
+	own := *cmp.Or(h.recipeAccount, &h.inventory)
+	for _, file := range slices.Sorted(maps.Keys(p.cleared)) {
+		m, _ := program.MarkerOf(file)
+		for _, in := range p.accounts[file] {
+			if !p.has(own, m) && !hasAccount(p.stageAccounts, in) {
+				all = append(all, markerCopy{in, m})
+			}
+		}
+	}
+	return all
 }
 
 // warnOfOtherAccounts follows all stages. A check also reports those handlers as not checked.

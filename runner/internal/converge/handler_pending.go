@@ -27,9 +27,10 @@ type pendingHandlers struct {
 	host   string
 	events *event.Emitter
 
-	leftover  leftover         // the unclaimed markers of the account that was listed last
-	listed    []inventory.Host // the accounts whose markers have been listed; only for a host with flows
-	asStandby *leftover        // see [Host.earlierMarkers]; may be nil
+	leftover      leftover         // the unclaimed markers of the account that was listed last
+	listed        []inventory.Host // the accounts whose markers have been listed; only for a host with flows
+	stageAccounts []inventory.Host // that earlier stages have run in
+	asStandby     *leftover        // see [Host.earlierMarkers]; may be nil
 
 	accounts  map[string][]inventory.Host // the accounts that have each marker
 	unclaimed map[string]program.Record   // markers of earlier runs that no handler has claimed yet

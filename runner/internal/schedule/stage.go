@@ -51,6 +51,9 @@ func (st *stage) run(ctx context.Context) {
 			seg.parts[h].Skip()
 		}
 	}, nil)
+	if st.late == nil {
+		st.fleet.EndStage(ctx, hosts)
+	}
 	if ctx.Err() == nil {
 		st.fleet.Readmit()
 	}
