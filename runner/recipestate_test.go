@@ -154,10 +154,16 @@ func TestBuildThatDependsOnItsEarlierCalls(t *testing.T) {
 				facts.Architecture().Of(h)
 			}
 		}},
-		"a list for a task that needs a fact": {warning: field + "peers", role: func(r *stateful, h *recipes.Host) {
+		"a list for a task that needs a fact": {err: grows, role: func(r *stateful, h *recipes.Host) {
 			r.peers = append(r.peers, h.Name)
 			if _, known := facts.Architecture().Of(h); known {
 				r.write(h, r.peers)
+			}
+		}},
+		"a counter for a task that needs a fact": {warning: field + "calls", role: func(r *stateful, h *recipes.Host) {
+			r.calls++
+			if _, known := facts.Architecture().Of(h); known {
+				r.write(h, r.calls)
 			}
 		}},
 		"a counter": {warning: field + "calls", role: func(r *stateful, h *recipes.Host) {
