@@ -306,3 +306,34 @@ func TestCompletedWorkLeavesNoMarkerInTheAccountOfItsCause(t *testing.T) {
 		})
 	}
 }
+
+func TestTaskThatOnlyEntersAnAccountLeavesItsMarkers(t *testing.T) {
+	t.Parallel()
+	s := newTwoStageSite(t, nil, nil)
+	site := recipe(func(p *recipes.Play) error {
+		hosts := p.Inventory.Hosts()
+		become := asRole(func(h *recipes.Host) { h.Connection.State = s.l.dir + "/other" })
+		p.Stage("conf", hosts, asRole(func(h *recipes.Host) { s.set(h, "conf").Notify(s.restart(h)) }))
+		p.Stage("code", hosts, asRole(func(h *recipes.Host) { s.setInOtherAccount(h, "code") }))
+		p.Stage("schema", hosts, become, asRole(func(h *recipes.Host) {
+			s.set(h, "schema").Notify(s.restart(h))
+			s.failIfBroken(h, "end")
+		}))
+		return nil
+	})
+	s.expectRunOf(site, "schema", "end", "")
+	s.expectRunOf(site, "conf", "", "restart restart")
+}
+
+func TestTaskInYAMLWithAnotherLoginNotifiesTheRecipe(t *testing.T) {
+	t.Parallel()
+	s := newTwoStageSite(t, nil, nil)
+	site := everywhere(func(h *recipes.Host) {
+		cause := playbook.Task(h, fmt.Sprintf(`{copy: {dest: %q, content: "%d\n"}, vars: {ansible_user: bob, hrun_state: %q}}`,
+			s.l.path("a", "code"), s.versions["code"], s.l.dir+"/other"))
+		h.Task(command.Run{Name: "migrate", Script: s.step("migrate", "true")}).IfChanged(cause)
+		cause.Notify(s.restart(h))
+	})
+	s.expectRunOf(site, "code", "", "migrate restart")
+	s.expectRunOf(site, "", "", "")
+}

@@ -44,6 +44,11 @@ func (f *Frame) Handler(w *Written, given func() (vars.Ranked, error)) program.I
 func (s *Single) Values() any {
 	all, named := variablesOf(s.Vars), map[string]any{}
 	words := wordsOf(strings.Join(stepid.Of(s.Node).Texts, " "))
+	for name := range all {
+		if strings.HasPrefix(name, "ansible_") { // it may decide how the handler runs
+			words = append(words, name)
+		}
+	}
 	for i := 0; i < len(words); i++ {
 		if readsAnyVariable().MatchString(words[i]) {
 			return all
@@ -57,7 +62,7 @@ func (s *Single) Values() any {
 	return named
 }
 
-var readsAnyVariable = lazyregexp.New(`^(template|(include|import)_(tasks|role)|lookup|query|q|vars|hostvars)$`)
+var readsAnyVariable = lazyregexp.New(`^((with_)?(template|vars)|(include|import)(_tasks|_role)?|lookup|query|q|hostvars)$`)
 
 // addHandlers gives the walker the recipe's handlers, before any others.
 func (f *Frame) addHandlers(w *walker) {

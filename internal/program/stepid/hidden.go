@@ -2,6 +2,7 @@ package stepid
 
 import (
 	"reflect"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/secret"
 )
@@ -24,9 +25,10 @@ type hiddenSearch struct {
 type reference struct {
 	address uintptr
 	of      reflect.Type
+	length  int // of a slice
 }
 
-// finds takes the package of the innermost type that it has entered.
+// finds reports whether v hides a part. Pkg is the package of the enclosing type, or "" if there is none.
 func (s *hiddenSearch) finds(v reflect.Value, pkg string) bool {
 	if v.Kind() == reflect.Interface {
 		v = v.Elem()
@@ -34,7 +36,11 @@ func (s *hiddenSearch) finds(v reflect.Value, pkg string) bool {
 	if !v.IsValid() || !mayHide(v.Type()) {
 		return false
 	}
-	if own := v.Type().PkgPath(); own != "" && own != pkg {
+	if pkg != "" && isSharedStore(v.Type()) {
+		return true
+	}
+	isFunction := pkg != "" && v.Kind() == reflect.Func // whichever package has named its type
+	if own := v.Type().PkgPath(); own != "" && own != pkg && !isFunction {
 		if !s.enters(v.Type()) {
 			return false
 		}
@@ -51,6 +57,12 @@ func (s *hiddenSearch) finds(v reflect.Value, pkg string) bool {
 		return s.findsInElements(v, pkg)
 	}
 	return s.visit(v) && s.findsInElements(v, pkg)
+}
+
+// isSharedStore reports whether a type of package sync or atomic holds values of any kind.
+func isSharedStore(t reflect.Type) bool {
+	name, _, _ := strings.Cut(t.PkgPath()+"."+t.Name(), "[")
+	return name == "sync.Map" || name == "sync/atomic.Value" || name == "sync/atomic.Pointer"
 }
 
 func (s *hiddenSearch) findsInFields(v reflect.Value, pkg string) bool {
@@ -73,7 +85,10 @@ func (s *hiddenSearch) findsInElements(v reflect.Value, pkg string) bool {
 
 // visit notes a reference, and reports whether it is new.
 func (s *hiddenSearch) visit(v reflect.Value) bool {
-	key := reference{v.Pointer(), v.Type()}
+	key := reference{address: v.Pointer(), of: v.Type()}
+	if v.Kind() == reflect.Slice {
+		key.length = v.Len()
+	}
 	if s.seen[key] {
 		return false
 	}

@@ -4,6 +4,7 @@ import (
 	"io"
 	"log/slog"
 	"reflect"
+	"slices"
 	"sync"
 	"testing"
 )
@@ -22,6 +23,7 @@ func TestHidesPart(t *testing.T) {
 	circular := &holder{}
 	circular.Parts = []any{circular, [1]*holder{circular}}
 	circular.ByName = map[string]*holder{"self": circular}
+	list := []any{"a", func() {}}
 	locked := &guarded{}
 	locked.mu.Lock()
 	defer locked.mu.Unlock()
@@ -37,6 +39,9 @@ func TestHidesPart(t *testing.T) {
 		"a field left out":    {holder{Ignored: func() {}}, false},
 		"a function":          {holder{Make: func() {}}, true},
 		"a function in a map": {&holder{ByName: map[string]*holder{"a": {}, "b": {Make: func() {}}}}, true},
+		"an iterator":         {holder{Parts: []any{slices.Values([]string{"a"})}}, true},
+		"a shared map":        {holder{Parts: []any{&sync.Map{}}}, true},
+		"a longer slice":      {holder{Parts: []any{list[:1], list}}, true},
 		"a lock":              {holder{Parts: []any{locked}}, true},
 	} {
 		got := HidesPart(c.value, func(t reflect.Type) bool { return t == reflect.TypeFor[holder]() })

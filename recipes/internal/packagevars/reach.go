@@ -9,7 +9,7 @@ import (
 // function is code that a build runs, or that it leaves for the run to call.
 type function struct {
 	node ast.Node // a declaration or a literal
-	late bool     // or the build only may run it
+	late bool     // also set if the build might not run it
 }
 
 // usesFrom reads the functions that have some calls, and all that those refer to.

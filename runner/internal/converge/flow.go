@@ -79,11 +79,8 @@ func (h *Host) runFlow(ctx context.Context, it *item, work []*item) {
 	it.renewHandlers()
 	d := &driver{
 		ctx: ctx, host: h, flow: it, work: work,
-		store: markerStore{ctx: ctx, host: h, startAccount: *cmp.Or(h.recipeAccount, &h.inventory)},
+		store: markerStore{ctx: ctx, host: h, startAccount: *cmp.Or(h.recipeAccount, &h.inventory), call: it.call()},
 		clock: taskClock{since: time.Now(), scripts: h.scriptTime},
-	}
-	if c := it.call(); c != nil {
-		d.store.declared = c.Handlers
 	}
 	err := fault.Protect(d.run)
 	d.reportRest(err != nil)

@@ -3,7 +3,6 @@ package converge
 import (
 	"cmp"
 	"context"
-	"maps"
 	"path"
 	"slices"
 
@@ -44,14 +43,14 @@ func (h *Host) leaveAccount(former inventory.Host) {
 
 // EndStage removes the markers that tasks in YAML have left in other accounts, if the stage has done their work in
 // its own. [driver.dropCopies] does that earlier, but not for a task with IfChanged or a rolling update.
-func (f *Fleet) EndStage(ctx context.Context, hosts []*Host) {
-	hosts = slices.DeleteFunc(slices.Clone(hosts), func(h *Host) bool { return len(h.needlessCopies()) == 0 })
+func (f *Fleet) EndStage(ctx context.Context, stage string, hosts []*Host) {
+	hosts = slices.DeleteFunc(slices.Clone(hosts), func(h *Host) bool { return len(h.needlessCopies(stage)) == 0 })
 	if len(hosts) == 0 || ctx.Err() != nil {
 		return
 	}
 	f.Locally(Forks, hosts, func(h *Host) {
 		store := markerStore{ctx: ctx, host: h}
-		for _, c := range h.needlessCopies() {
+		for _, c := range h.needlessCopies(stage) {
 			store.runAs(c.account, session.Script{Body: c.marker.Remove()}, "remove the record of handler "+c.marker.Name)
 			h.handlers.remove(c.account, c.marker)
 		}
@@ -63,18 +62,28 @@ type markerCopy struct {
 	marker  program.Marker
 }
 
-// needlessCopies leaves out the accounts of earlier stages, whose markers are their own.
-func (h *Host) needlessCopies() (all []markerCopy) {
+// needlessCopies only has the markers that a call of the stage notifies. It leaves out the accounts of earlier stages,
+// and a marker that an earlier run has left without a copy in the stage's account, since that work is not this stage's.
+func (h *Host) needlessCopies(stage string) (all []markerCopy) {
 	p := &h.handlers
 	if len(p.cleared) == 0 || h.Failed() || h.recovered() { // a new worker does not know all markers
 		return nil
 	}
-	own := *cmp.Or(h.recipeAccount, &h.inventory)
-	for _, file := range slices.Sorted(maps.Keys(p.cleared)) {
-		m, _ := program.MarkerOf(file)
-		for _, in := range p.accounts[file] {
-			if !p.has(own, m) && !hasAccount(p.stageAccounts, in) {
-				all = append(all, markerCopy{in, m})
+	own, seen := *cmp.Or(h.recipeAccount, &h.inventory), map[string]bool{}
+	for _, it := range h.workInOrder() {
+		if it.stage != stage || it.call() == nil {
+			continue
+		}
+		for _, m := range it.notify {
+			if seen[m.Name] || !p.cleared[m.File()] || p.has(own, m) {
+				continue
+			}
+			seen[m.Name] = true
+			for _, in := range p.accounts[m.File()] {
+				wasAlone := hasAccount(p.foundIn[m.Name], in) && !hasAccount(p.foundIn[m.Name], own)
+				if !wasAlone && !hasAccount(p.stageAccounts, in) {
+					all = append(all, markerCopy{in, m})
+				}
 			}
 		}
 	}

@@ -43,7 +43,7 @@ type pendingHandlers struct {
 	removed   map[string]bool             // markers that [pendingHandlers.removalAfter] has removed
 
 	origins   map[string]program.Origin   // of the markers of earlier runs, by name, even once they are rewritten or removed
-	foundIn   map[string][]inventory.Host // the accounts that have had those, until a stage there has removed them
+	foundIn   map[string][]inventory.Host // the accounts in which each of them was found, until a stage there removes it
 	followers map[string]followers        // by the name of a marker
 	completed map[string]bool             // the names of those whose work a flow has done or planned
 	firstBoot string                      // the boot ID at the first listing

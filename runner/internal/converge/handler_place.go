@@ -7,6 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/reporttext"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -78,14 +79,16 @@ func causeAmong(all []*item, handler string, origin program.Origin) int {
 }
 
 // onlySharesLine reports whether a result of [causeAmong] has another title and stage than the origin, as
-// when several stages call one function. The name of a stage may hold a version, so words with a digit do not count.
+// when several stages call one function. The name of a stage may hold a version, which does not count.
 func (it *item) onlySharesLine(origin program.Origin) bool {
 	words := func(stage string) []string {
-		return slices.DeleteFunc(strings.Fields(stage), func(word string) bool { return strings.ContainsAny(word, "0123456789") })
+		return slices.DeleteFunc(strings.Fields(stage), versionLike().MatchString)
 	}
 	isSameStage := origin.Stage == "" || slices.Equal(words(it.host.handlers.hide(it.stage)), words(origin.Stage))
 	return !isSameStage && it.originTitle() != origin.Task
 }
+
+var versionLike = lazyregexp.New(`^(v?\d|[0-9a-f]{7,}$)`)
 
 // placeAfter returns the index of the handler's first place after its cause, or -1.
 func placeAfter(all []*item, cause int, handler string) int {

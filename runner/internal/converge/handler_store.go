@@ -26,8 +26,8 @@ import (
 type markerStore struct {
 	ctx          context.Context
 	host         *Host
-	startAccount inventory.Host     // the account that the flow starts in
-	declared     []program.Declared // the handlers of the recipe, if the flow is a call
+	startAccount inventory.Host // the account that the flow starts in
+	call         *program.Call  // nil for the flow of a playbook
 }
 
 // writeRecords writes records in the current account and in the one that the flow started in, and
@@ -116,6 +116,9 @@ func (s *markerStore) recordInStartAccount(markers []program.Marker) error {
 	if len(markers) == 0 {
 		return nil
 	}
+	for _, m := range markers {
+		delete(h.handlers.cleared, m.File())
+	}
 	var missing []program.Marker
 	if s.lacksInStartAccount(markers) {
 		missing = h.handlers.add(s.startAccount, markers...)
@@ -133,7 +136,8 @@ func (s *markerStore) lacksInStartAccount(markers []program.Marker) bool {
 	if len(markers) == 0 || sameAccount(start, h.inventory) {
 		return false
 	}
-	reachable := !h.refuses(start) && session.SameLogin(start.Connection, h.inventory.Connection)
+	// A playbook may have disabled its first login, but a recipe returns to its own.
+	reachable := !h.refuses(start) && (s.call != nil || session.SameLogin(start.Connection, h.inventory.Connection))
 	return reachable && slices.ContainsFunc(markers, func(m program.Marker) bool {
 		return !s.pendingInStartAccount(m) || s.outdatesCopy(markers, m) && !h.handlers.copied.has(markers)
 	})
@@ -143,7 +147,7 @@ func (s *markerStore) lacksInStartAccount(markers []program.Marker) bool {
 // recipe only looks there. That copy may lack a follower, or have the time of an earlier change.
 func (s *markerStore) outdatesCopy(markers []program.Marker, m program.Marker) bool {
 	if m.Action == nil { // a record, which YAML may write for a handler in Go
-		return slices.ContainsFunc(s.declared, func(hd program.Declared) bool { return hd.Name == m.Name && goesByTime(hd.Action) })
+		return s.call != nil && slices.ContainsFunc(s.call.Handlers, func(hd program.Declared) bool { return hd.Name == m.Name && goesByTime(hd.Action) })
 	}
 	return goesByTime(m.Action) || len(markers) > 1 && (m.IsCondition() || isScript(m))
 }

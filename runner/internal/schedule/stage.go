@@ -52,7 +52,7 @@ func (st *stage) run(ctx context.Context) {
 		}
 	}, nil)
 	if st.late == nil {
-		st.fleet.EndStage(ctx, hosts)
+		st.fleet.EndStage(ctx, st.spec.Name, hosts)
 	}
 	if ctx.Err() == nil {
 		st.fleet.Readmit()
