@@ -36,7 +36,7 @@ func (s *suite) test(ctx context.Context, name string) error {
 	}
 	all := s.declared(plain, lab)
 	omitted := omit(all, pools(), rand.New(rand.NewPCG(seed, 0)))
-	common := job{timeout: 25 * time.Minute}
+	common := job{timeout: 35 * time.Minute} // runner shares the processors with all other packages; see also [stallLimit]
 	s.tests, common.skip = choose(all, func(d declaration) bool { return s.includes(p, d) && !omitted[d] })
 	fmt.Fprintf(s.out, "Running %d tests in %d packages, with HRUN_SEED=%d.\n", len(s.tests), len(packagesOf(s.tests)), seed)
 	if p.packages || p.manual {
