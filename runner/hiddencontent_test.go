@@ -14,6 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/facts"
 	"github.com/hrun-dev/hrun/recipes/playbook"
 	"github.com/hrun-dev/hrun/recipes/vars"
+	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -294,6 +295,25 @@ func TestLoggerHidesNoContent(t *testing.T) {
 	result, err := a.client.Apply(t.Context(), a)
 	if err != nil || len(result.Warnings) > 0 {
 		t.Errorf("warnings: %q; error: %v", result.Warnings, err)
+	}
+}
+
+func TestHandlerInYAMLGetsANewValueThroughAnInventoryVariable(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		a.locally(p, "change", a.run("printf new >dist/app"))
+		body := a.read("dist/app")
+		return a.onWeb(p, func(h *recipes.Host) {
+			const yaml = "{name: write, copy: {content: '{{ banner }}', dest: '{{ path }}'}}"
+			write := playbook.Handler(h, yaml, vars.Named("body", body), vars.Named("path", a.dir+"/out/app"))
+			h.DoThen(command.Run{Name: "trigger", Script: "true"}, write)
+		})
+	})
+	a.client = runner.New(clientHosts(t, "control", `web banner="{{ body }}"`), runner.Options{})
+	a.write("dist/app", "old")
+	_, err := a.client.Apply(t.Context(), a)
+	if got := a.read("out/app"); err != nil || got != "new" {
+		t.Errorf("the host has %q; error: %v", got, err)
 	}
 }
 

@@ -40,17 +40,19 @@ func (f *Frame) Handler(w *Written, given func() (vars.Ranked, error)) program.I
 }
 
 // Values implements [program.HandlerSource]. A role usually passes all of its variables, so it returns only those that
-// the handler names, directly or through another. It returns all if the handler may read a file or compute a name.
+// the handler names, directly or through another. It returns all if the handler may read a file or compute a name, or
+// if it names a variable of the inventory, which may be a template.
 func (s *Single) Values() any {
 	all, named := variablesOf(s.Vars), map[string]any{}
 	words := wordsOf(strings.Join(stepid.Of(s.Node).Texts, " "))
+	inInventory := s.frame.host.Vars.Names()
 	for name := range all {
 		if strings.HasPrefix(name, "ansible_") { // it may decide how the handler runs
 			words = append(words, name)
 		}
 	}
 	for i := 0; i < len(words); i++ {
-		if readsAnyVariable().MatchString(words[i]) {
+		if readsAnyVariable().MatchString(words[i]) || slices.Contains(inInventory, words[i]) {
 			return all
 		}
 		v, isVariable := all[words[i]]
