@@ -24,7 +24,7 @@ func isUserTask(t reflect.Type) bool {
 // hidesContent reports whether the work's fields may be the same for different tasks of the user's.
 func (w Work) hidesContent() bool { return w.opaque || w.hasUserMake() }
 
-// warnOfHiddenTwins takes the tasks with IfChanged. Those that look the same get their markers by position.
+// warnOfHiddenTwins warns if two tasks with IfChanged look the same, since they get their markers by position.
 func (h *Host) warnOfHiddenTwins(members map[*options]*stepid.Member) {
 	seen := map[string]bool{}
 	for _, w := range h.Work {
@@ -42,7 +42,7 @@ func (h *Host) warnOfHiddenTwins(members map[*options]*stepid.Member) {
 	}
 }
 
-// noteLocalWork takes work that the host gets, or delegates.
+// noteLocalWork sets [program.Outline.HasLocalWork] if the work runs over a local connection.
 func (h *Host) noteLocalWork(w Work) {
 	_, on := w.target(h.Host)
 	if h.play != nil && on.Connection.Kind == inventory.Local {

@@ -101,12 +101,17 @@ func (s *hiddenSearch) visit(v reflect.Value) bool {
 
 // mayHide reports false for texts and numbers, and for lists and maps of those.
 func mayHide(t reflect.Type) bool {
-	isComposite := func(k reflect.Kind) bool {
-		return k >= reflect.Array && k != reflect.Chan && k != reflect.String && k != reflect.UnsafePointer
-	}
 	switch t.Kind() {
 	case reflect.Array, reflect.Map, reflect.Pointer, reflect.Slice:
 		return isComposite(t.Elem().Kind())
 	}
 	return isComposite(t.Kind())
+}
+
+func isComposite(k reflect.Kind) bool {
+	switch k {
+	case reflect.Array, reflect.Func, reflect.Interface, reflect.Map, reflect.Pointer, reflect.Slice, reflect.Struct:
+		return true
+	}
+	return false
 }

@@ -47,7 +47,7 @@ type Step struct {
 	Added func(facts map[string]map[string]string) []Step
 
 	// Made returns the task that a deferred one makes from the answers that it has had in an earlier build,
-	// or false. For a task of the user's whose content is partial, it returns the plan. It is nil for other steps.
+	// or false. For a task of the user's with a function or a lock, it returns the plan. It is nil for other steps.
 	Made func(answers map[any]any) (Content, bool)
 
 	FileUse FileUse

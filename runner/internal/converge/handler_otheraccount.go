@@ -62,8 +62,10 @@ type markerCopy struct {
 	marker  program.Marker
 }
 
-// needlessCopies only has the markers that a call of the stage notifies. It leaves out the accounts of earlier stages,
-// and a marker that an earlier run has left without a copy in the stage's account, since that work is not this stage's.
+// needlessCopies returns the copies of the markers that the stage's calls notify, if their work is done.
+//
+// Two kinds of markers belong to other work, and stay: those in the account of an earlier stage, and those that an
+// earlier run has left without a copy in this stage's account.
 func (h *Host) needlessCopies(stage string) (all []markerCopy) {
 	p := &h.handlers
 	if len(p.cleared) == 0 || h.Failed() || h.recovered() { // a new worker does not know all markers
