@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/cachedfile"
 	"github.com/hrun-dev/hrun/recipes/internal/filetrace"
+	"github.com/hrun-dev/hrun/recipes/internal/packagefiles"
 )
 
 // builtRecipe is a recipe of the play, with its parameters.
@@ -35,8 +36,8 @@ func (p *Play) noteRecipe(r Recipe) {
 
 // caches implements [program.Outline.Caches].
 func (p *Play) caches() (all []cachedfile.Cache) {
-	type cachesOf sourcePackage
-	seen := map[sourcePackage]bool{}
+	type cachesOf packagefiles.Package
+	seen := map[packagefiles.Package]bool{}
 	for _, file := range p.sourceFiles() {
 		text := p.readSource(file)
 		if seen[text.pkg] {
@@ -61,7 +62,7 @@ func (p *Play) describeCache(c filetrace.Cache, file string) cachedfile.Cache {
 	for call := range c.Calls {
 		described.Uses[line(call)] = true
 	}
-	described.Paths, described.Complete = c.Paths(filetrace.Inputs{Dir: p.readSource(file).pkg.dir, Fields: p.fieldValues})
+	described.Paths, described.Complete = c.Paths(filetrace.Inputs{Dir: p.readSource(file).pkg.Dir, Fields: p.fieldValues})
 	return described
 }
 

@@ -19,6 +19,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes/internal/filetrace"
+	"github.com/hrun-dev/hrun/recipes/internal/packagefiles"
 	"github.com/hrun-dev/hrun/tasks"
 )
 
@@ -280,7 +281,7 @@ var overwriting = lazyregexp.New(`os\.(Create|Remove|RemoveAll|Truncate|WriteFil
 
 // overwrites implements [program.Outline.Overwrites].
 func (p *Play) overwrites() bool {
-	type overwritesOf sourcePackage
+	type overwritesOf packagefiles.Package
 	return p.sourceHas(overwriting()) && slices.ContainsFunc(p.sourceFiles(), func(file string) bool {
 		text := p.readSource(file)
 		return program.PerJob(p.Context(), overwritesOf(text.pkg), func() bool { return filetrace.Overwrites(text.files) })
@@ -295,7 +296,7 @@ func (p *Play) fileTraceOf(call program.Caller, b *branch) stepid.FileTrace {
 // fileTraceWithout is like fileTraceOf, but ignores the reads of some unchanged files.
 func (p *Play) fileTraceWithout(unchanged map[string]bool, call program.Caller, b *branch) stepid.FileTrace {
 	type trace struct {
-		pkg     sourcePackage
+		pkg     packagefiles.Package
 		reads   filetrace.Reads
 		ignored string
 	}

@@ -7,15 +7,16 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes/internal/filetrace"
+	"github.com/hrun-dev/hrun/recipes/internal/packagefiles"
 )
 
 // plainReads returns the paths of each read in a package, if its source shows them all.
 func (p *Play) plainReads(text sourceText, isRecipe func(typeName string) bool) map[token.Pos][]string {
-	type readsOf sourcePackage
+	type readsOf packagefiles.Package
 	reads := program.PerJob(p.Context(), readsOf(text.pkg), func() []filetrace.PlainRead { return filetrace.PlainReads(text.files) })
 	known := map[token.Pos][]string{}
 	for _, r := range reads {
-		if paths := r.Paths(filetrace.Inputs{Dir: text.pkg.dir, Fields: p.fieldValues, IsRecipe: isRecipe}); paths != nil {
+		if paths := r.Paths(filetrace.Inputs{Dir: text.pkg.Dir, Fields: p.fieldValues, IsRecipe: isRecipe}); paths != nil {
 			known[r.At] = paths
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/recipes/internal/filetrace"
+	"github.com/hrun-dev/hrun/recipes/internal/packagefiles"
 )
 
 // versionFor implements [stepid.FileUse.Wants]. Work that is not late must belong to one of the stages.
@@ -37,7 +38,7 @@ func (p *Play) versionFor(w Work, stages int) stepid.Version {
 
 func (p *Play) orderIn(file string, stages int) filetrace.Order {
 	type orderOf struct {
-		pkg    sourcePackage
+		pkg    packagefiles.Package
 		stages int
 	}
 	text := p.readSource(file)
@@ -47,7 +48,7 @@ func (p *Play) orderIn(file string, stages int) filetrace.Order {
 // listedAfter implements [program.Outline.ListedAfter].
 func (p *Play) listedAfter(earlier, line string) bool {
 	type listingsOf struct {
-		pkg   sourcePackage
+		pkg   packagefiles.Package
 		after string
 	}
 	return slices.ContainsFunc(p.sourceFiles(), func(file string) bool {

@@ -1,7 +1,6 @@
 package playbook
 
 import (
-	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -11,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value/decode"
 	"github.com/hrun-dev/hrun/recipes/internal/captured"
+	"github.com/hrun-dev/hrun/recipes/internal/packagefiles"
 )
 
 // assignments records what a Go role has assigned by the time that it adds each step. The play gets
@@ -120,18 +120,9 @@ func (r *goRole) afterFunctions(file string) map[int]captured.Function {
 	if ok {
 		return known.(map[int]captured.Function)
 	}
-	siblings := func() (all [][]byte) {
-		entries, _ := os.ReadDir(filepath.Dir(file))
-		for _, e := range entries {
-			if filepath.Ext(e.Name()) == ".go" && e.Name() != filepath.Base(file) {
-				text, _ := os.ReadFile(filepath.Join(filepath.Dir(file), e.Name()))
-				all = append(all, text)
-			}
-		}
-		return all
-	}
-	text, _ := os.ReadFile(file)
-	functions := captured.Parse(text, siblings).Functions()
+	name := filepath.Base(file)
+	files := packagefiles.Of(filepath.Dir(file), name).Read()
+	functions := captured.Parse(files[name], func() [][]byte { return files.Except(name) }).Functions()
 	r.sources.Store(file, functions)
 	return functions
 }

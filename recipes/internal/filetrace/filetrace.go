@@ -11,7 +11,6 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
@@ -52,17 +51,11 @@ type source struct {
 	files     []*ast.File
 }
 
-// parse returns the packages of a directory. If one is an external test, it skips the others, since only that
-// test's calls are asked for.
+// parse returns the packages of a directory.
 func parse(sources map[string][]byte) (all []source) {
-	names := slices.Sorted(maps.Keys(sources))
-	tests := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !isExternalTest(sources[name]) })
-	if len(tests) > 0 {
-		names = tests
-	}
 	positions := token.NewFileSet()
 	packages := map[string][]*ast.File{}
-	for _, name := range names {
+	for _, name := range slices.Sorted(maps.Keys(sources)) {
 		file, err := parser.ParseFile(positions, name, sources[name], parser.SkipObjectResolution)
 		if err == nil {
 			packages[file.Name.Name] = append(packages[file.Name.Name], file)
@@ -72,11 +65,6 @@ func parse(sources map[string][]byte) (all []source) {
 		all = append(all, source{positions, packages[name]})
 	}
 	return all
-}
-
-func isExternalTest(text []byte) bool {
-	file, err := parser.ParseFile(token.NewFileSet(), "", text, parser.PackageClauseOnly)
-	return err == nil && strings.HasSuffix(file.Name.Name, "_test")
 }
 
 func (s source) callAt(pos token.Pos, after bool) Call {

@@ -51,7 +51,7 @@ type source struct {
 	methods   map[string][]ast.Node // by name
 }
 
-// parse returns the package that has the calls. A directory may also have its external tests.
+// parse returns the package that has the calls. A directory may also have a generator in package main.
 func parse(sources map[string][]byte, calls []Place) *source {
 	s := &source{positions: token.NewFileSet()}
 	if len(calls) == 0 {
