@@ -5,6 +5,7 @@ import (
 	"iter"
 	"sync"
 
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -37,6 +38,22 @@ type Call struct {
 	Values any `digest:"-" definition:"-" hrun:"verbatim"`
 
 	StandIn tasks.Task // for a simulation; may be nil
+}
+
+// TaskSource is the Source of a task in YAML.
+type TaskSource interface {
+	Texts() []string // its own, and those of the variables that it names
+}
+
+// TextsOf returns the texts in which a task may name a path. The fields of a task in YAML lead to the whole
+// interpreter, so its source provides them.
+func TextsOf(t tasks.Task) []string {
+	if flow, isFlow := t.(Flow); isFlow && flow.Call != nil {
+		if source, inYAML := flow.Call.Source.(TaskSource); inYAML {
+			return source.Texts()
+		}
+	}
+	return stepid.Of(t).Texts
 }
 
 // Frame is what the calls of one host share in one stage. Its flows are calls, too.

@@ -124,7 +124,7 @@ func TestHandlerDeclaredAgainWithOtherValues(t *testing.T) {
 			`{name: restart, command: "echo {{ registered | default(item) }}"}`:          true,
 			`{name: restart, command: "true", when: "item in registered | default([])"}`: true,
 			`{name: restart, command: "true", when: "item == dir"}`:                      true,
-			`{name: restart, command: "echo {{ site.unit | password_hash }}"}`:           true,
+			`{name: restart, command: "echo {{ site.unit | password_hash('md5') }}"}`:    true,
 			`{name: restart, command: "echo {{ [1, 2] | shuffle }} {{ site.unit }}"}`:    true,
 			`{name: restart, command: "echo {{ lookup('template', 't.j2') }}"}`:          true,
 			`{name: restart, command: "echo {{ vars['it' + 'em'] }}"}`:                   true,

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/durable/durabletest"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
@@ -256,5 +257,23 @@ func TestTheSizeOfATaskCostsOnlyOnceForAllHosts(t *testing.T) {
 	small, large := allocations(1), allocations(20)
 	if large > 2*small {
 		t.Errorf("%v allocations for a block of 1 task, but %v for one of 20", small, large)
+	}
+}
+
+func TestTextsOfATaskAreItsOwnAndThoseOfItsVariables(t *testing.T) {
+	inv := recipestest.Inventory(t, `a out="{{ root }}/dist" root=/srv/site other=/srv/unused`+"\n")
+	play, err := recipes.Build(inv, nil, onAll(func(h *recipes.Host) error {
+		playbook.Task(h, `shell: compile >{{ out }}/{{ word }}`, &word{Word: "binary"})
+		playbook.Task(h, `shell: second-task`)
+		return nil
+	}))
+	if err != nil {
+		t.Fatal(err)
+	}
+	texts := strings.Join(program.TextsOf(play.Stages[0].Hosts[0].Work[0].Task), "\n")
+	for text, want := range map[string]bool{"compile >": true, "binary": true, "/dist": true, "/srv/site": true, "/srv/unused": false, "second-task": false} {
+		if strings.Contains(texts, text) != want {
+			t.Errorf("%q is expected: %t; got:\n%s", text, want, texts)
+		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/internal/text/stable"
 	"github.com/hrun-dev/hrun/internal/value"
 )
@@ -31,6 +32,21 @@ func (s *Single) Flow() program.Flow {
 	return program.Flow{Name: s.Title, Sharing: s.frame.play, RoleMarkers: s.roleMarkers, Call: &program.Call{
 		Run: s.run, Frame: s.frame, Source: s, Tags: s.tags, MoreTags: s.includes,
 	}}
+}
+
+// Texts implements [program.TaskSource].
+func (s *Single) Texts() []string {
+	texts := stepid.Of(s.Node, s.Values()).Texts
+	seen := map[string]bool{}
+	for i := 0; i < len(texts); i++ { // a variable may name others
+		for _, word := range wordsOf(texts[i]) {
+			if v, inInventory := s.frame.host.Vars[word]; inInventory && !seen[word] {
+				seen[word] = true
+				texts = append(texts, stepid.Of(v).Texts...)
+			}
+		}
+	}
+	return texts
 }
 
 func (s *Single) run(ctx context.Context, d program.Driver, around *program.Surroundings) (r program.Result, known bool, err error) {

@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"slices"
 	"strings"
+	"sync"
 )
 
 // Cache is code that reads files in the first build only, and keeps the result for the others.
@@ -37,12 +38,14 @@ func Caches(sources map[string][]byte) (all []Cache) {
 			continue
 		}
 		t := newTrace(pkg, Named)
-		t.grow()
+		t.findBuilding()
+		grow := sync.OnceFunc(t.grow) // most packages have no code that runs only once
 		inspect(t.files, func(n ast.Node, around []ast.Node) {
 			code, once := t.guardedBy(n, around)
 			if !once {
 				return
 			}
+			grow()
 			if r := t.reachOf(code.span); len(r.reads) > 0 {
 				all = append(all, t.cacheOf(code, r))
 			}

@@ -146,6 +146,14 @@ func (t trace) grow() {
 	}
 }
 
+// findBuilding is the part of grow that [trace.inBuild] needs, and takes a fraction of its time.
+func (t trace) findBuilding() {
+	for known := -1; known < len(t.building); {
+		known = len(t.building)
+		inspect(t.files, t.spreadToCallee)
+	}
+}
+
 func (t trace) size() int {
 	return len(t.containers) + len(t.holders) + len(t.filled) + len(t.partial) + len(t.readers) + len(t.building) + len(t.outsideUsers)
 }
@@ -228,13 +236,20 @@ func (t trace) spreadByCall(call *ast.CallExpr, around []ast.Node) {
 	}
 }
 
-func (t trace) spreadToFunctions(n ast.Node, around []ast.Node) {
+func (t trace) spreadToCallee(n ast.Node, around []ast.Node) {
 	if call, ok := n.(*ast.CallExpr); ok && t.inBuild(around) {
 		t.building[t.of(call.Fun, around)] = true
 	}
+}
+
+func (t trace) spreadToFunctions(n ast.Node, around []ast.Node) {
+	t.spreadToCallee(n, around)
 	used := t.of(n, around)
 	reads, holds := t.reads(n, around), used.in == nil && t.holders[used]
 	usesOutside := t.usesOutside(n, around)
+	if !reads && !holds && !usesOutside {
+		return
+	}
 	for _, outer := range around {
 		function, named := t.ofFunction[outer]
 		if named && reads {
@@ -294,6 +309,9 @@ func (t trace) holds(code ast.Node, around []ast.Node) (found bool) {
 // inBuild reports whether code runs while a play is built, and not before that or when a step is reached.
 func (t trace) inBuild(around []ast.Node) (builds bool) {
 	for _, n := range around {
+		if signatureOf(n) == nil {
+			continue
+		}
 		function, named := t.ofFunction[n]
 		switch {
 		case takes(n, "Host") && takes(n, "Result"), takes(n, "Answer"):

@@ -86,6 +86,9 @@ func (all names) of(e ast.Node, around []ast.Node) name {
 	switch e := e.(type) {
 	case *ast.Ident:
 		for _, outer := range slices.Backward(around) {
+			if signatureOf(outer) == nil {
+				continue
+			}
 			if _, declares := all.types[name{outer, e.Name}]; declares {
 				return name{outer, e.Name}
 			}

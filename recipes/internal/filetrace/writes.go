@@ -11,7 +11,7 @@ func Overwrites(sources map[string][]byte) (found bool) {
 	functions := []string{"os.Create", "os.Remove", "os.RemoveAll", "os.Truncate", "os.WriteFile"}
 	for _, pkg := range parse(sources) {
 		t := newTrace(pkg, Named)
-		t.grow()
+		t.findBuilding()
 		inspect(t.files, func(n ast.Node, around []ast.Node) {
 			call, isCall := n.(*ast.CallExpr)
 			found = found || isCall && slices.Contains(functions, typeName(call.Fun)) && t.inBuild(around)

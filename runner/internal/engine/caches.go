@@ -58,10 +58,10 @@ func (b *builder) watchNamedFiles(stage int) {
 		if !hasCache && !forOthers && !localuse.IsWritingScript(local.Task) {
 			continue
 		}
-		content := stepid.Of(local.Task)
-		if sum := content.Sum(); !scanned[sum] {
+		texts := program.TextsOf(local.Task)
+		if sum := stepid.Sum(texts...); !scanned[sum] {
 			scanned[sum] = true
-			b.caches.watch.Add(cachedfile.Named(".", content.Texts...))
+			b.caches.watch.Add(cachedfile.Named(".", texts...))
 		}
 	}
 }

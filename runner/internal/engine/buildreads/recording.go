@@ -64,10 +64,10 @@ func (r *recording) watchDirectoriesOf(t tasks.Task) {
 	if localuse.WritesWholeFiles(t) {
 		return
 	}
-	content := stepid.Of(t)
-	if sum := content.Sum(); !r.scanned[sum] {
+	texts := program.TextsOf(t)
+	if sum := stepid.Sum(texts...); !r.scanned[sum] {
 		r.scanned[sum] = true
-		r.watch.Add(cachedfile.NamedDirs(".", content.Texts...)...)
+		r.watch.Add(cachedfile.NamedDirs(".", texts...)...)
 	}
 }
 

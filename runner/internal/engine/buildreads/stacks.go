@@ -120,7 +120,10 @@ func (m modules) has(function string) bool {
 	if nested && strings.Contains(top, ".") { // also for a test, and without build information
 		return true
 	}
-	return slices.ContainsFunc(m, func(module string) bool { return hasAnyPrefix(function, module+".", module+"/", module+"_test.") })
+	return slices.ContainsFunc(m, func(module string) bool {
+		rest, found := strings.CutPrefix(function, module)
+		return found && hasAnyPrefix(rest, ".", "/", "_test.")
+	})
 }
 
 func hasAnyPrefix(s string, prefixes ...string) bool {
