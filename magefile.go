@@ -127,6 +127,7 @@ func Lint() error {
 func vetForMac() error {
 	env := settings()
 	env["GOOS"], env["GOARCH"] = "darwin", "arm64"
+	env["GOFLAGS"] += " '-gcflags=all=-N -l -dwarf=false'" // nothing runs this code
 	listed, err := sh.OutputWith(env, "go", "list", "-deps", "-f", "{{if and .Module .Module.Main}}{{.Dir}}{{end}}", "./cmd/hrun")
 	if err != nil {
 		return err
