@@ -136,7 +136,7 @@ func TestAnyOrderGivesEachStepItsResult(t *testing.T) {
 func TestAnyOrderWithAResultInsideTheLoop(t *testing.T) {
 	t.Parallel()
 	names := newTenants(t, "a").names
-	for round := range 40 { // few orders look as if a stage had rewritten a file that the recipe reads
+	for round := range soak.Cases(8, 40) { // few orders look as if a stage had rewritten a file that the recipe reads
 		l, same := tenants{newLab(t, "a"), names}, round%2 == 1
 		l.succeeds(false, func(p *recipes.Play) error {
 			for _, name := range l.names() {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	_ "embed"
 	"maps"
 	"math/rand/v2"
 	"regexp"
@@ -19,7 +20,7 @@ type pool struct {
 
 func pools() []pool {
 	of := func(n int, patterns ...string) pool { return pool{n, patterns} }
-	return []pool{
+	return append(listedPools(),
 		of(4, `recipes/vm/virtualbox\..*`),
 		of(2, `tasks/packages\.Test(Dnf(Life|Conforms|Refusals|ListsThatAreMissing|Upgraded|ShowsWhatComesAndGoes)|RealZypper|UpgradedConforms)`),
 		of(1, `runner/transport/sshx\.TestConformance(OfOpenSSH|ThroughBastion.*)`),
@@ -29,12 +30,42 @@ func pools() []pool {
 
 		of(1, `recipes/hapx\.TestLab(ChangedCorosync.*|KilledBetween.*|NewKey.*|Upgrade|UndoOf.*|Alerts|StopAfterACrash)`),
 		of(2, `recipes/hapx\.TestLab(Stats.*|ForeignObjects.*|SecretsStayPrivate|RecipeFromAnotherModule|UnfitNodes.*)`),
+		of(2, `recipes/hapx\.TestLab(SettingsThatWere.*|ArbiterSettings.*|Removed.*|CorosyncSetting.*|LogInThe.*|UnopenableLog.*|MissingTool.*)`),
+		of(2, `internal/e2e/shipping\.TestLab(.*DropIn.*|FirstRelease.*|RotatedSecretFile|ShopDatabase|WithdrawnRelease)`),
 		// Each of these boots machines of its own.
 		of(1, `recipes/vm\.TestLab(GivenUserData|NeverBoots|RemoteHypervisor|HalfGone)|recipes/vm/qemu\.TestLabQemu(NeverBoots|Changed)`),
 		of(1, `(recipes/(busybox|recipestest/containertest)|internal/e2e/logins|runner/(checktest|internal/session/wire))\.TestLab[A-Z].*`),
 		// Each of these takes about three minutes of a processor.
 		of(1, `internal/e2e/cluster\.TestLab.*`, `internal/e2e\.TestLab.*`, `internal/e2e/shipping\.TestLabShop`, nested+`/.*`),
+	)
+}
+
+//go:embed sampled.txt
+var sampledTable string
+
+// listedPools returns one for each package in sampled.txt.
+func listedPools() (all []pool) {
+	lists := listsIn(sampledTable)
+	for _, pkg := range slices.Sorted(maps.Keys(lists)) {
+		tests := lists[pkg]
+		all = append(all, pool{(len(tests) + 2) / 3, []string{pkg + `\.(` + strings.Join(tests, "|") + ")"}})
 	}
+	return all
+}
+
+// listsIn returns the indented lines of a table, by the line that precedes them.
+func listsIn(table string) map[string][]string {
+	lists, heading := map[string][]string{}, ""
+	for line := range strings.Lines(table) {
+		switch text := strings.TrimSpace(line); {
+		case text == "" || text[0] == '#':
+		case line[0] == '\t':
+			lists[heading] = append(lists[heading], text)
+		default:
+			heading = text
+		}
+	}
+	return lists
 }
 
 // members leaves out the tests that show a claim of SECURITY.md, so that those always run.

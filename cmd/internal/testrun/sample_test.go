@@ -41,3 +41,13 @@ func (s *source) poolsExceedTheirSamples(t *testing.T) {
 		}
 	}
 }
+
+func (s *source) sampledTestsExist(t *testing.T) {
+	for pkg, names := range listsIn(sampledTable) {
+		for _, name := range names {
+			if !slices.Contains(s.tests, declaration{pkg, name, plain}) {
+				t.Errorf("sampled.txt lists %s, which %s does not have", name, pkg)
+			}
+		}
+	}
+}

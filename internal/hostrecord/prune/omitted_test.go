@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/dev/soak"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
@@ -105,8 +106,9 @@ func TestWorkThatIsTaggedNeverKeepsItsFiles(t *testing.T) {
 			l.expect("pruned", l.pruned(), s.prunes())
 		})
 	}
+	places := soak.Entries(t, 1, neverPlaces)
 	for kind, s := range seeders {
-		for name, place := range neverPlaces {
+		for name, place := range places {
 			run(kind+" in "+name, s, place)
 		}
 	}
@@ -156,7 +158,7 @@ func TestTaskThatMovesIntoUnreachedWorkKeepsItsFile(t *testing.T) {
 			l.expect("pruned", l.pruned(), s.prunes())
 		})
 	}
-	for name, place := range places {
+	for name, place := range soak.Entries(t, 1, places) {
 		for kind, s := range seeders {
 			run(kind+" in "+name, s, place)
 		}

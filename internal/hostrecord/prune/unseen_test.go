@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/dev/soak"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
@@ -105,6 +106,7 @@ func TestUnseenWorkKeepsItsFiles(t *testing.T) {
 	inRole := func(name string, add func(*lab, *recipes.Host)) {
 		run(name, func(l *lab) recipes.Recipe { return recipe(func(h *recipes.Host) { add(l, h) }) })
 	}
+	places = soak.Entries(t, 3, places)
 	for kind, add := range kinds {
 		for place, put := range places {
 			inRole(kind+" "+place, func(l *lab, h *recipes.Host) { put(l, h, func(h *recipes.Host) { add(l, h) }) })
