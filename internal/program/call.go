@@ -42,11 +42,11 @@ type Call struct {
 
 // TaskSource is the Source of a task in YAML.
 type TaskSource interface {
-	Texts() []string // its own, and those of the variables that it names
+	Texts() []string // of the task and its imports, of the variables that it may use, and of its host's handlers
 }
 
-// TextsOf returns the texts in which a task may name a path. The fields of a task in YAML lead to the whole
-// interpreter, so its source provides them.
+// TextsOf returns the texts in which a task may name a path. The fields of a task in YAML lead to all other tasks
+// of its host, so its source provides them.
 func TextsOf(t tasks.Task) []string {
 	if flow, isFlow := t.(Flow); isFlow && flow.Call != nil {
 		if source, inYAML := flow.Call.Source.(TaskSource); inYAML {

@@ -260,20 +260,27 @@ func TestTheSizeOfATaskCostsOnlyOnceForAllHosts(t *testing.T) {
 	}
 }
 
-func TestTextsOfATaskAreItsOwnAndThoseOfItsVariables(t *testing.T) {
+func TestTextsOfATaskHaveAllThatItMayUse(t *testing.T) {
+	imported := newLab(t).write("build.yml", "- shell: make >/srv/imported")
 	inv := recipestest.Inventory(t, `a out="{{ root }}/dist" root=/srv/site other=/srv/unused`+"\n")
 	play, err := recipes.Build(inv, nil, onAll(func(h *recipes.Host) error {
 		playbook.Task(h, `shell: compile >{{ out }}/{{ word }}`, &word{Word: "binary"})
-		playbook.Task(h, `shell: second-task`)
+		playbook.Task(h, "import_tasks: "+imported)
+		playbook.Task(h, `set_fact: {made: /srv/fact}`)
+		playbook.Task(h, `shell: unrelated-task`)
+		playbook.Handler(h, `{name: pack, shell: tar cf /srv/handler .}`)
 		return nil
 	}))
 	if err != nil {
 		t.Fatal(err)
 	}
 	texts := strings.Join(program.TextsOf(play.Stages[0].Hosts[0].Work[0].Task), "\n")
-	for text, want := range map[string]bool{"compile >": true, "binary": true, "/dist": true, "/srv/site": true, "/srv/unused": false, "second-task": false} {
-		if strings.Contains(texts, text) != want {
-			t.Errorf("%q is expected: %t; got:\n%s", text, want, texts)
+	for _, want := range []string{"compile >", "binary", "/dist", "/srv/site", "/srv/imported", "/srv/fact", "/srv/handler", "recipes/playbook"} {
+		if !strings.Contains(texts, want) {
+			t.Errorf("%q is missing", want)
 		}
+	}
+	if strings.Contains(texts, "/srv/unused") || strings.Contains(texts, "unrelated-task") {
+		t.Errorf("got too much:\n%s", texts)
 	}
 }

@@ -40,7 +40,7 @@ func (f *Frame) Handler(w *Written, given func() (vars.Ranked, error)) program.I
 }
 
 // Values implements [program.HandlerSource]. A role usually passes all of its variables, so it returns only those that
-// the handler names, directly or through another. It returns all if the handler may read a file or compute a name, or
+// the handler or task names, directly or through another. It returns all if that may read a file or compute a name, or
 // if it names a variable of the inventory, which may be a template.
 func (s *Single) Values() any {
 	all, named := variablesOf(s.Vars), map[string]any{}

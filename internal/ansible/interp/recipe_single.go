@@ -36,7 +36,13 @@ func (s *Single) Flow() program.Flow {
 
 // Texts implements [program.TaskSource].
 func (s *Single) Texts() []string {
-	texts := stepid.Of(s.Node, s.Values()).Texts
+	texts := stepid.Of(s.Written, s.Values()).Texts
+	for _, other := range s.frame.singles {
+		isHandler := s.frame.declared[other.Title] == other
+		if other != s && (isHandler || setsVariables(other.Task)) {
+			texts = append(texts, stepid.Of(other.Written, other.Values()).Texts...)
+		}
+	}
 	seen := map[string]bool{}
 	for i := 0; i < len(texts); i++ { // a variable may name others
 		for _, word := range wordsOf(texts[i]) {
@@ -48,6 +54,9 @@ func (s *Single) Texts() []string {
 	}
 	return texts
 }
+
+// setsVariables is true for any block, since that may have a set_fact.
+func setsVariables(t *project.Task) bool { return t.Module == "set_fact" || t.Block != nil }
 
 func (s *Single) run(ctx context.Context, d program.Driver, around *program.Surroundings) (r program.Result, known bool, err error) {
 	err = s.frame.walk(ctx, d, around, s.place(), func(w *walker) error {

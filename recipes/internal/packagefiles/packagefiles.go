@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// Package stands for the Go files of a directory. Of its tests, it has at most one.
+// Package stands for the Go files of a directory. It includes at most one test file.
 type Package struct {
 	Dir  string
 	test string
