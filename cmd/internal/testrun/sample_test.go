@@ -42,11 +42,17 @@ func (s *source) poolsExceedTheirSamples(t *testing.T) {
 	}
 }
 
-func (s *source) sampledTestsExist(t *testing.T) {
+func (s *source) listedTestsAreInOnePool(t *testing.T) {
+	count := map[declaration]int{}
+	for _, p := range pools() {
+		for _, d := range slices.Concat(p.members(s.tests)...) {
+			count[d]++
+		}
+	}
 	for pkg, names := range listsIn(sampledTable) {
 		for _, name := range names {
-			if !slices.Contains(s.tests, declaration{pkg, name, plain}) {
-				t.Errorf("sampled.txt lists %s, which %s does not have", name, pkg)
+			if n := count[declaration{pkg, name, plain}]; n != 1 {
+				t.Errorf("sampled.txt lists %s.%s, which is in %d pools", pkg, name, n)
 			}
 		}
 	}

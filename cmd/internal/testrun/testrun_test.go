@@ -106,7 +106,7 @@ func TestTablesMatchTheSource(t *testing.T) {
 	}
 	t.Run("parts", s.partsCoverAllTests)
 	t.Run("pools", s.poolsExceedTheirSamples)
-	t.Run("sampled tests", s.sampledTestsExist)
+	t.Run("sampled tests", s.listedTestsAreInOnePool)
 	t.Run("commands", s.twoCommandsCoverAllTests)
 	t.Run("quick", s.quickCoversTheEngine)
 }
