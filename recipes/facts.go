@@ -78,7 +78,8 @@ func (e *NeedsError) Error() string {
 // asked records the facts that a build has requested.
 type asked struct {
 	probes  map[[2]string]sh.Script // by host and name
-	answers map[string]bool         // see [Play.noteAnswer]
+	used    []program.UsedFact
+	answers map[string]bool // see [Play.noteAnswer]
 	needs   []Need
 	secrets []sh.Secret
 	unknown []unknownFact
@@ -100,6 +101,9 @@ func (p *Play) fact(n Need) (printed string, known bool, err error) {
 		err = fmt.Errorf("fact %s: %w", n.Name, &UnrevealedError{Where: "its probe"})
 	}
 	printed, known = p.known.Fact(n.Host.Name, n.Name)
+	if known && !again && n.Probe != "" {
+		p.asked.used = append(p.asked.used, program.UsedFact{Host: n.Host.Name, Name: n.Name, Probe: n.Probe, Before: len(p.Stages)})
+	}
 	if known {
 		p.noteAnswer(n.Host.Name, n.Name, printed)
 	} else {
@@ -129,8 +133,9 @@ func (p *Play) need(n Need) {
 // hosts needs the value, use [Play.Fact].
 //
 // A fact is read once: at the start of the run or, if the recipe first asks for it
-// after [Play.Result], once the stages so far have run. For a value that changes
-// during the run, use a [Deferred] task.
+// after [Play.Result], once the stages so far have run. It is read again if a later
+// build has another probe for it. For a value that changes during the run, use a
+// [Deferred] task.
 func (h *Host) Fact(name string, probe sh.Script) (printed string, known bool) {
 	if h.play == nil {
 		return "", false

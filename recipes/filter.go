@@ -64,6 +64,7 @@ func (f Filter) build(ctx context.Context, known Facts, inv *inventory.Inventory
 	program.OutlineOf(p.ctx).Hides = p.hides
 	program.OutlineOf(p.ctx).AfterFuncs = p.afterFuncs
 	program.OutlineOf(p.ctx).LocalTasks = p.localTasks
+	program.OutlineOf(p.ctx).UsedFacts = func() []program.UsedFact { return p.asked.used }
 	program.OutlineOf(p.ctx).Targets = p.targets
 	program.OutlineOf(p.ctx).ListsFiles = func() bool { return p.sourceHas(listing()) || program.OutlineOf(p.ctx).Access >= fileaccess.Reads }
 	program.OutlineOf(p.ctx).Overwrites = p.overwrites

@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // Outline gives the runner the work of a play as data, so that it can compare two builds.
@@ -32,6 +33,8 @@ type Outline struct {
 	AfterFuncs func(stage int) []*AfterFunc
 
 	LocalTasks func(stage int) []LocalTask
+
+	UsedFacts func() []UsedFact // without the results of tasks
 
 	Omitted func(host string) []*Step // that the filter has removed, as it does those tagged "never"
 
@@ -95,6 +98,13 @@ type LocalTask struct {
 	Task tasks.Task
 }
 
+// UsedFact is a fact whose answer a build has got.
+type UsedFact struct {
+	Host, Name string
+	Probe      sh.Script
+	Before     int // the number of stages that the build had added by then
+}
+
 // OutlineOf returns the outline of the play that has a context. It has no steps unless the play has set them.
 func OutlineOf(ctx context.Context) *Outline {
 	return PerBuild(ctx, struct{}{}, func() *Outline {
@@ -117,6 +127,7 @@ func OutlineOf(ctx context.Context) *Outline {
 			SourceDirs:       func() []string { return nil },
 			AfterFuncs:       func(int) []*AfterFunc { return nil },
 			Targets:          func(int) []inventory.Host { return nil },
+			UsedFacts:        func() []UsedFact { return nil },
 			LocalTasks:       func(int) []LocalTask { return nil },
 		}
 	})

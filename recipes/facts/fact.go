@@ -10,7 +10,7 @@
 //		return nil
 //	}
 //
-// A fact is read once: at the start of the run, unless the recipe first asks for it after
+// A fact is read once for each probe: at the start of the run, unless the recipe first asks for it after
 // [recipes.Play.Result]. For values that the run itself produces, see [Use]. For --list-tasks,
 // which contacts no host, the built-in facts are those of a typical Debian server.
 //

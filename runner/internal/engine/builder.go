@@ -39,6 +39,7 @@ type builder struct {
 	plainBuild func(recipes.Facts) (*recipes.Play, error) // see [builder.build]
 	facts      recipes.Facts
 	gathered   gathered
+	probes     probes
 	done       []*recipes.Stage // that next has returned so far
 	last       *recipes.Play    // that they are from
 	running    *recipes.Stage   // nil between stages, unless the run has stopped in that one
@@ -90,6 +91,7 @@ func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *build
 	b.gathered.hadWork = map[string]bool{}
 	b.writeBacks.found = map[string]localWrite{}
 	b.restores = newRestores()
+	b.probes = probes{}
 	b.readFiles = readFiles{}
 	b.growth = buildstate.Growth{}
 	b.observed.files = map[string]*heldFile{}
@@ -327,7 +329,7 @@ func (b *builder) play(ctx context.Context) (*recipes.Play, error) {
 		b.saved.Forget()
 	}
 	for round := 0; ; round++ {
-		play, err := b.steadyPlay(ctx)
+		play, err := b.playWithCurrentFacts(ctx)
 		if err != nil {
 			return nil, err
 		}
@@ -351,6 +353,7 @@ func (b *builder) play(ctx context.Context) (*recipes.Play, error) {
 		needs = b.obtainable(play)
 		b.run.gather(ctx, needs, b.facts, false, nil)
 		b.gathered.needs = append(b.gathered.needs, needs...)
+		b.probes.noteAsked(needs)
 		b.observed.due = true
 		b.first = baselines{}
 		if ctx.Err() != nil {

@@ -81,8 +81,9 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	if err == nil {
 		err = c.refuseMissedFunctions()
 	}
-	grows := !outdated && err == nil && (c.gainsLateStage(paused) || c.recountsFunctions(paused))
-	if outdated && c.run.engine.share != nil { // one worker cannot change the play
+	asks := err == nil && c.needsOtherFacts(paused)
+	grows := !outdated && err == nil && (asks || c.gainsLateStage(paused) || c.recountsFunctions(paused))
+	if (outdated || asks) && c.run.engine.share != nil { // one worker cannot change the play
 		return false, fmt.Errorf("stage %s has changed a local file, but the later stages have run with the old one; in a distributed run, make the file beforehand", c.done[c.at].Name)
 	}
 	if c.renewed != nil && len(c.later) == 0 && err == nil {
@@ -157,6 +158,7 @@ func (c *comparison) compare(ctx context.Context, paused *sideBuild) (outdated b
 	c.conceal(d.play)
 	if c.newOnly && !c.mayGetGoSteps() { // the recipe may mean such work for the next run
 		c.reportNewWork(d)
+		c.refuseOldFacts(d.play)
 		return false, nil
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) && c.failsOnPrecondition(ctx, paused) {
