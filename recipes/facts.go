@@ -132,10 +132,9 @@ func (p *Play) need(n Need) {
 // A host that the run's limit or filter leaves out is not asked. If the work of other
 // hosts needs the value, use [Play.Fact].
 //
-// A fact is read once: at the start of the run or, if the recipe first asks for it
-// after [Play.Result], once the stages so far have run. It is read again if a later
-// build has another probe for it. For a value that changes during the run, use a
-// [Deferred] task.
+// A fact is read once for each probe: at the start of the run or, if the recipe first
+// asks for it after [Play.Result], once the stages so far have run. For a value that
+// changes during the run, use a [Deferred] task.
 func (h *Host) Fact(name string, probe sh.Script) (printed string, known bool) {
 	if h.play == nil {
 		return "", false

@@ -4,6 +4,8 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -65,22 +67,29 @@ func TestFactIsReadAgainIfALocalFileChangesItsProbe(t *testing.T) {
 	}
 }
 
-func TestPlanFailsIfALocalFileChangesTheProbeOfAFact(t *testing.T) {
-	t.Parallel()
-	a := installsRelease(t, fixedName, true)
-	planAndApply := func() error {
-		job := recipes.Must(a.client.Prepare(t.Context(), a))
-		made, _, err := job.Plan(t.Context())
-		if err == nil {
-			_, err = job.ApplyPlan(t.Context(), made)
-		}
+func planAndApply(a *artifact) error {
+	job := recipes.Must(a.client.Prepare(a.t.Context(), a))
+	made, _, err := job.Plan(a.t.Context())
+	if err != nil {
 		return err
 	}
-	err := planAndApply()
-	if !strings.Contains(fmt.Sprint(err), "the fact installed of web is out of date") {
+	_, err = job.ApplyPlan(a.t.Context(), made)
+	return err
+}
+
+func plainApply(a *artifact) error {
+	_, err := a.client.Apply(a.t.Context(), a)
+	return err
+}
+
+func TestPlanKeepsNoFactWhoseProbeALocalFileChanges(t *testing.T) {
+	t.Parallel()
+	a := installsRelease(t, fixedName, true)
+	err := planAndApply(a)
+	if !strings.Contains(fmt.Sprint(err), "not as planned") {
 		t.Errorf("error: %v", err)
 	}
-	err = planAndApply()
+	err = planAndApply(a)
 	if got := a.read("out/release"); err != nil || got != "1.1.0" {
 		t.Errorf("after a new plan, the host has %q; error: %v", got, err)
 	}
@@ -122,66 +131,76 @@ func TestDistributedRunFailsIfALocalFileChangesTheProbeOfAFact(t *testing.T) {
 	}
 }
 
-func TestFactWhoseProbeContainsAnotherFact(t *testing.T) {
-	t.Parallel()
-	for _, onWorkers := range []bool{false, true} {
-		a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
-			return a.onWeb(p, func(h *recipes.Host) {
-				first, hasFirst := h.Fact("first", "printf a")
-				second, hasSecond := h.Fact("second", sh.Cmd("printf", first+"b"))
-				third, hasThird := h.Fact("third", sh.Cmd("printf", second+"c"))
-				if hasFirst && hasSecond && hasThird {
-					h.Do(file.Content{Path: a.dir + "/out/app", Body: third})
+func chainsFacts(a *artifact, p *recipes.Play) error {
+	return a.onWeb(p, func(h *recipes.Host) {
+		first, hasFirst := h.Fact("first", "printf a")
+		second, hasSecond := h.Fact("second", sh.Cmd("printf", first+"b"))
+		third, hasThird := h.Fact("third", sh.Cmd("printf", second+"c"))
+		if hasFirst && hasSecond && hasThird {
+			h.Do(file.Content{Path: a.dir + "/out/app", Body: third})
+		}
+	})
+}
+
+func probesWithAResult(a *artifact, p *recipes.Play) error {
+	word, hasWord := ask(p, "bc")
+	text, hasText := p.Fact(webOf(p), "text", sh.Cmd("printf", "a"+word))
+	if !hasWord || !hasText {
+		return nil
+	}
+	return p.On("web", adding(file.Content{Path: a.dir + "/out/app", Body: text}))
+}
+
+func TestFactWhoseProbeContainsALaterValue(t *testing.T) {
+	for value, stages := range map[string]func(*artifact, *recipes.Play) error{"a fact": chainsFacts, "a result": probesWithAResult} {
+		for mode, apply := range map[string]func(*artifact) error{"a run": plainApply, "a plan": planAndApply} {
+			t.Run(value+" in "+mode, func(t *testing.T) {
+				t.Parallel()
+				a := newArtifact(t, stages)
+				a.write("out/app", "old")
+				err := apply(a)
+				if got := a.read("out/app"); err != nil || got != "abc" {
+					t.Errorf("the host has %q; error: %v", got, err)
 				}
 			})
-		})
-		var err error
-		if onWorkers {
-			err = applyOnWorkers(a)
-		} else {
-			_, err = a.client.Apply(t.Context(), a)
-		}
-		if got := a.read("out/app"); err != nil || got != "abc" {
-			t.Errorf("on workers: %t; the host has %q; error: %v", onWorkers, got, err)
 		}
 	}
 }
 
-func TestFactWhoseProbeContainsAResult(t *testing.T) {
+func TestDistributedRunFailsIfTheProbeOfAFactContainsAnother(t *testing.T) {
 	t.Parallel()
-	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
-		word, hasWord := ask(p, "one")
-		text, hasText := p.Fact(webOf(p), "text", sh.Cmd("printf", "got "+word))
-		if !hasWord || !hasText {
-			return nil
-		}
-		return p.On("web", adding(file.Content{Path: a.dir + "/out/app", Body: text}))
-	})
-	_, err := a.client.Apply(t.Context(), a)
-	if got := a.read("out/app"); err != nil || got != "got one" {
-		t.Errorf("the host has %q; error: %v", got, err)
+	a := newArtifact(t, chainsFacts)
+	err := applyOnWorkers(a)
+	if !strings.Contains(fmt.Sprint(err), "the probe of the fact second has changed") || !a.lacks("out/app") {
+		t.Errorf("the host lacks the file: %t; error: %v", a.lacks("out/app"), err)
 	}
 }
 
 func TestFactWhoseProbeVariesIsReadOnce(t *testing.T) {
-	for name, value := range map[string]func() string{
-		"random": rand.Text,
-		"time":   func() string { return time.Now().Format(time.RFC3339Nano) },
-		"fixed":  func() string { return "fixed" },
+	for kind, value := range map[string]func() string{
+		"nothing":      func() string { return "fixed" },
+		"random value": rand.Text,
+		"time":         func() string { return time.Now().Format(time.RFC3339Nano) },
+		"last month":   func() string { return fmt.Sprint(time.Now().AddDate(0, -1, 0).UnixMilli()) },
+		"map": func() string {
+			return strings.Join(slices.Collect(maps.Keys(map[string]bool{"a": true, "b": true, "c": true})), ",")
+		},
 	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
-				a.locally(p, "build", a.compile(""))
-				return a.onWeb(p, func(h *recipes.Host) {
-					h.Fact("count", sh.Cmd("true", value())+"; printf x >>"+sh.Word(a.dir+"/out/reads"))
-					h.Do(command.Read{Name: "use", Script: "true"})
+		for mode, apply := range map[string]func(*artifact) error{"a run": plainApply, "a plan": planAndApply} {
+			t.Run(kind+" in "+mode, func(t *testing.T) {
+				t.Parallel()
+				a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+					a.locally(p, "build", a.compile(""))
+					return a.onWeb(p, func(h *recipes.Host) {
+						h.Fact("count", sh.Cmd("true", value())+"; printf x >>"+sh.Word(a.dir+"/out/reads"))
+						h.Do(command.Read{Name: "use", Script: "true"})
+					})
 				})
+				err := apply(a)
+				if got := a.read("out/reads"); err != nil || mode == "a run" && got != "x" {
+					t.Errorf("reads: %q; error: %v", got, err)
+				}
 			})
-			result, err := a.client.Apply(t.Context(), a)
-			if got := a.read("out/reads"); err != nil || got != "x" || len(result.Warnings) > 0 {
-				t.Errorf("reads: %q; warnings: %q; error: %v", got, result.Warnings, err)
-			}
-		})
+		}
 	}
 }

@@ -221,7 +221,8 @@ func (j *Job) taskWarnings(name warning.Name, notes []taskNote, format string) (
 }
 
 // frozen returns a build that keeps the facts of the last one. It only learns those that
-// were unknown then, because their host had to be created first, and the results of tasks.
+// were unknown then, because their host had to be created first, those whose probes have
+// changed, and the results of tasks.
 // It never returns the last play itself, whose playbooks hold the variables of their run.
 func (j *Job) frozen() jobBuild {
 	kept := recipes.Facts{}
@@ -231,6 +232,12 @@ func (j *Job) frozen() jobBuild {
 	}
 	return func(ctx context.Context, now recipes.Facts) (*recipes.Play, error) {
 		delete(kept, program.PastHost)
+		for host, all := range kept {
+			maps.DeleteFunc(all, func(name, _ string) bool {
+				_, forgotten := now.Fact(program.PastHost, program.ForgottenFact(host, name))
+				return forgotten
+			})
+		}
 		for host, all := range now {
 			for name, printed := range all {
 				if _, known := kept.Fact(host, name); !known {

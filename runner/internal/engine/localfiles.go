@@ -81,7 +81,11 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	if err == nil {
 		err = c.refuseMissedFunctions()
 	}
-	asks := err == nil && c.needsOtherFacts(paused)
+	var facts factChange
+	if err == nil {
+		facts = c.factChangeIn(ctx, c.renewed, paused)
+	}
+	asks := facts.needsNewBuild() && !c.renewed.chose
 	grows := !outdated && err == nil && (asks || c.gainsLateStage(paused) || c.recountsFunctions(paused))
 	if (outdated || asks) && c.run.engine.share != nil { // one worker cannot change the play
 		return false, fmt.Errorf("stage %s has changed a local file, but the later stages have run with the old one; in a distributed run, make the file beforehand", c.done[c.at].Name)
@@ -102,6 +106,7 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 		c.watchRestores()
 	} else {
 		c.noteReference(paused)
+		c.refuseOutdated(facts)
 	}
 	return outdated, err
 }
@@ -158,7 +163,7 @@ func (c *comparison) compare(ctx context.Context, paused *sideBuild) (outdated b
 	c.conceal(d.play)
 	if c.newOnly && !c.mayGetGoSteps() { // the recipe may mean such work for the next run
 		c.reportNewWork(d)
-		c.refuseOldFacts(d.play)
+		c.refuseOutdated(c.factChangeIn(ctx, d.play, paused))
 		return false, nil
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) && c.failsOnPrecondition(ctx, paused) {

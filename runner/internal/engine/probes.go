@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
@@ -13,47 +12,38 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// A fact is known by its name, but its probe may contain another fact, a result or a local file.
-//
-// Invariant: no stage runs with the answer to an earlier probe, unless the probe differs in every build.
+// A fact is known by its name, but its probe may contain another fact, a result or a local file. So if a later build
+// has a different probe, the run asks the host again, or fails. It keeps the answer if a stage that has run may have
+// used it, or if the probe also varies by itself.
 
 type factKey struct{ host, name string }
 
-// probes has a sum of the probe that each answer belongs to. That is empty for a probe that differs in every build.
-type probes map[factKey]string
+func keyOfFact(f program.UsedFact) factKey { return factKey{f.Host, f.Name} }
 
-// sumOfProbe ignores the time, and the order of the words, which may be that of a map.
-func sumOfProbe(probe sh.Script) string {
-	text := strings.Join(stepid.Of(probe).Timeless().Texts, " ")
-	return stepid.SumOfSet(strings.Fields(text))
-}
+// probes has the probe that each answer belongs to. That is empty if it varies by itself.
+type probes map[factKey]sh.Script
 
 func (p probes) noteAsked(needs []recipes.Need) {
 	for _, n := range needs {
-		p[factKey{n.Host.Name, n.Name}] = sumOfProbe(n.Probe)
+		p[factKey{n.Host.Name, n.Name}] = n.Probe
 	}
 }
 
 // noteGiven adds the facts that the run has not asked for, since its job has them from a saved plan.
 func (p probes) noteGiven(play *recipes.Play) {
 	for _, f := range usedFacts(play) {
-		key := factKey{f.Host, f.Name}
-		if _, noted := p[key]; !noted {
-			p[key] = sumOfProbe(f.Probe)
+		if _, noted := p[keyOfFact(f)]; !noted {
+			p[keyOfFact(f)] = f.Probe
 		}
 	}
 }
 
-// changedIn returns the new sums of the facts that a build first uses after a number of stages.
-func (p probes) changedIn(play *recipes.Play, stages int) probes {
-	changed := probes{}
+// changedIn returns the facts that a build first uses after a number of stages, and with a different probe.
+func (p probes) changedIn(play *recipes.Play, stages int) (changed []program.UsedFact) {
 	for _, f := range usedFacts(play) {
-		key := factKey{f.Host, f.Name}
-		if p[key] == "" || f.Before < stages {
-			continue
-		}
-		if sum := sumOfProbe(f.Probe); sum != p[key] {
-			changed[key] = sum
+		answered := p[keyOfFact(f)]
+		if f.Before >= stages && answered != "" && answered != f.Probe {
+			changed = append(changed, f)
 		}
 	}
 	return changed
@@ -61,6 +51,32 @@ func (p probes) changedIn(play *recipes.Play, stages int) probes {
 
 func usedFacts(play *recipes.Play) []program.UsedFact {
 	return program.OutlineOf(play.Context()).UsedFacts()
+}
+
+// confirmProbes returns those of the changed facts whose probes stay the same in further builds.
+func (b *builder) confirmProbes(ctx context.Context, changed []program.UsedFact, build func() (*recipes.Play, error)) []program.UsedFact {
+	if len(changed) == 0 {
+		return nil
+	}
+	for range stepid.Confirmations(ctx) {
+		play, err := build()
+		if err != nil { // it may fail in another order
+			continue
+		}
+		now := probes{}
+		now.noteGiven(play)
+		varies := func(f program.UsedFact) bool { return cmp.Or(now[keyOfFact(f)], f.Probe) != f.Probe }
+		for _, f := range changed {
+			if varies(f) {
+				b.probes[keyOfFact(f)] = ""
+			}
+		}
+		changed = slices.DeleteFunc(changed, varies)
+		if len(changed) == 0 {
+			break
+		}
+	}
+	return changed
 }
 
 // playWithCurrentFacts is like [builder.steadyPlay], but the play needs those facts again whose probes have changed.
@@ -74,67 +90,61 @@ func (b *builder) playWithCurrentFacts(ctx context.Context) (*recipes.Play, erro
 	if len(changed) == 0 {
 		return play, nil
 	}
-	play, err = b.steadyPlay(ctx)
-	if err != nil {
-		return nil, err
-	}
-	again := b.probes.changedIn(play, len(b.done))
-	for key, sum := range changed {
-		if again[key] != sum {
-			b.probes[key] = ""
-			delete(changed, key)
+	others := stateCheck{builder: b, ctx: ctx, play: play}
+	changed = b.confirmProbes(ctx, changed, others.anotherPlay)
+	b.collected.Revert()
+	for _, f := range changed {
+		if b.run.engine.share != nil { // one worker cannot decide to ask
+			return nil, fmt.Errorf("the probe of the fact %s has changed since %s answered it; in a distributed run, ask for a fact only once the values in its probe are known", f.Name, f.Host)
 		}
+		b.forget(f)
 	}
-	if len(changed) == 0 {
-		return play, nil
-	}
-	return b.playWithout(ctx, changed)
-}
-
-// playWithout forgets some facts, and builds the play again.
-func (b *builder) playWithout(ctx context.Context, old probes) (*recipes.Play, error) {
-	for key := range old {
-		delete(b.facts[key.host], key.name)
-	}
-	b.gathered.needs = slices.DeleteFunc(b.gathered.needs, func(n recipes.Need) bool { return old[factKey{n.Host.Name, n.Name}] != "" })
 	b.first = baselines{}
-	play, err := b.steadyPlay(ctx)
-	if err != nil {
-		return nil, err
-	}
-	for _, f := range usedFacts(play) {
-		if old[factKey{f.Host, f.Name}] != "" {
-			return nil, fmt.Errorf("the fact %s of %s is out of date: its probe has changed during the run, but a plan keeps its facts; make a new plan", f.Name, f.Host)
-		}
-	}
-	return play, nil
+	return b.steadyPlay(ctx)
 }
 
-// needsOtherFacts reports whether the new local files make the later stages ask a host something else. Their steps may
-// not show that. Paused may be nil.
-func (c *comparison) needsOtherFacts(paused *sideBuild) bool {
-	if c.renewed == nil || c.renewed.chose || len(c.rewritten) > 0 {
-		return false
-	}
-	return c.asksAgain(c.renewed) && (paused == nil || c.asksAgain(paused))
+func (b *builder) forget(f program.UsedFact) {
+	delete(b.facts[f.Host], f.Name)
+	b.facts.Add(program.PastHost, program.ForgottenFact(f.Host, f.Name), "")
+	b.gathered.needs = slices.DeleteFunc(b.gathered.needs, func(n recipes.Need) bool { return n.Host.Name == f.Host && n.Name == f.Name })
 }
 
-func (c *comparison) asksAgain(b *sideBuild) bool {
+// factChange is what new local files change about the facts of the later stages, whose steps may not show that.
+type factChange struct {
+	outdated []program.UsedFact
+	adds     bool // the recipe needs a further one
+}
+
+// factChangeIn takes a new build, and one that was paused during the stage. Each may be nil.
+func (c *comparison) factChangeIn(ctx context.Context, renewed, paused *sideBuild) factChange {
+	buildsAnyway := c.at+1 == len(c.done) && len(c.results)+len(c.awaited) > 0
+	if renewed == nil || buildsAnyway || len(c.rewritten) > 0 {
+		return factChange{}
+	}
 	follows := func(n recipes.Need) bool { return n.Before > c.at }
-	return slices.ContainsFunc(c.obtainable(b.Play), follows) || len(c.probes.changedIn(b.Play, c.at+1)) > 0
+	change := factChange{
+		outdated: c.probes.changedIn(renewed.Play, c.at+1),
+		adds:     slices.ContainsFunc(c.obtainable(renewed.Play), follows),
+	}
+	if paused != nil { // a recipe that reads a file before its stage asks for the old content
+		inOrder := c.probes.changedIn(paused.Play, c.at+1)
+		change.outdated = slices.DeleteFunc(change.outdated, func(f program.UsedFact) bool {
+			return !slices.ContainsFunc(inOrder, func(other program.UsedFact) bool { return keyOfFact(other) == keyOfFact(f) })
+		})
+		change.adds = change.adds && slices.ContainsFunc(c.obtainable(paused.Play), follows)
+	}
+	change.outdated = c.confirmProbes(ctx, change.outdated, func() (*recipes.Play, error) { return c.buildToCompare(c.facts) })
+	return change
 }
 
-// refuseOldFacts fails the run at its end, for a stage after which it takes no new work. The build may be nil.
-func (c *comparison) refuseOldFacts(b *sideBuild) {
-	if b == nil || len(c.last.Needs()) > 0 {
+func (f factChange) needsNewBuild() bool { return f.adds || len(f.outdated) > 0 }
+
+// refuseOutdated fails the run at its end if a fact is out of date. It is for a run that keeps its build.
+func (c *comparison) refuseOutdated(change factChange) {
+	if len(change.outdated) == 0 {
 		return
 	}
-	changed := c.probes.changedIn(b.Play, c.at+1)
-	for _, f := range usedFacts(b.Play) {
-		if changed[factKey{f.Host, f.Name}] != "" {
-			c.errAtEnd = cmp.Or(c.errAtEnd, fmt.Errorf("the fact %s of %s is out of date: stage %s has changed a local file that its probe depends on; "+
-				"make the file on recipes.ControlNode", f.Name, f.Host, c.done[c.at].Name))
-			return
-		}
-	}
+	f := change.outdated[0]
+	c.errAtEnd = cmp.Or(c.errAtEnd, fmt.Errorf("the fact %s of %s is out of date: stage %s has changed a local file that its probe depends on; "+
+		"run again, and ask for that fact after Play.Result for the task that makes the file", f.Name, f.Host, c.done[c.at].Name))
 }
