@@ -3,6 +3,7 @@ package runner_test
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -164,6 +165,51 @@ func TestFactWhoseProbeContainsALaterValue(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+func TestPlanKeepsNoFactWhoseProbeHasAProvisionalResult(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		var read recipes.Step
+		p.AddError(a.onWeb(p, func(h *recipes.Host) {
+			h.Do(file.Content{Path: a.dir + "/out/version", Body: "new"})
+			read = h.Task(command.Read{Name: "version", Script: sh.Cmd("cat", a.dir+"/out/version")})
+		}))
+		version, known := p.Result(read)
+		if !known {
+			return nil
+		}
+		text, known := p.Fact(webOf(p), "text", sh.Cmd("printf", version.Stdout))
+		if !known {
+			return nil
+		}
+		return p.On("web", adding(file.Content{Path: a.dir + "/out/app", Body: text}))
+	})
+	a.write("out/version", "old")
+	a.write("out/app", "old")
+	err := planAndApply(a)
+	if got := a.read("out/app"); err == nil && got != "new" {
+		t.Errorf("the run has succeeded, but the host has %q", got)
+	}
+}
+
+func TestRunThatKeepsItsBuildFailsForTheProbeOfAFact(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		if !a.lacks("dist/tag") {
+			return errors.New("the tag exists")
+		}
+		a.locally(p, "build", a.run("printf new >dist/app; touch dist/tag"))
+		return a.onWeb(p, func(h *recipes.Host) {
+			h.Fact("release", sh.Cmd("printf", a.read("dist/app")))
+			h.Do(command.Read{Name: "use", Script: "true"})
+		})
+	})
+	a.write("dist/app", "old")
+	err := plainApply(a)
+	if !strings.Contains(fmt.Sprint(err), "the fact release of web is out of date") {
+		t.Errorf("error: %v", err)
 	}
 }
 

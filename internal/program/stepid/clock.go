@@ -47,6 +47,9 @@ func NewClock(since, until time.Time) Clock {
 
 var timeLike = lazyregexp.New(`\d+([-:._Th]\d+)*( ?[AP]M)?`)
 
+// Explains reports whether two texts differ only in the minutes and dates of the period.
+func (c Clock) Explains(a, b string) bool { return c.remove(a) == c.remove(b) }
+
 func (c Clock) remove(text string) string {
 	return timeLike().ReplaceAllStringFunc(c.dates.Replace(text), func(match string) string {
 		if c.shows(strings.TrimRight(match, " APM")) {

@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // A guard confirms the state that a change was planned from, but not the values that the play was built from.
@@ -23,6 +24,7 @@ type premise struct {
 	source  premiseSource
 	title   string
 	script  session.Script
+	probe   sh.Script // of a fact, as the recipe has it
 	account *inventory.Host
 
 	answer   string
@@ -40,6 +42,16 @@ type premiseSource struct {
 // Premises are the facts that a run has gathered, by host.
 type Premises map[string][]premise
 
+// Needs returns what the run has asked for.
+func (all Premises) Needs() (needs []recipes.Need) {
+	for host, premises := range all {
+		for _, p := range premises {
+			needs = append(needs, recipes.Need{Host: inventory.Host{Name: host}, Name: p.source.fact, Probe: p.probe})
+		}
+	}
+	return needs
+}
+
 // Premises returns those of the run, for another one that goes by the same facts. No host may be at work.
 func (f *Fleet) Premises() Premises {
 	all := Premises{}
@@ -54,7 +66,7 @@ func (f *Fleet) Premises() Premises {
 }
 
 func (h *Host) factPremise(n recipes.Need, account *inventory.Host, answer string) premise {
-	return premise{source: premiseSource{fact: n.Name}, title: factTitle(n), script: factScript(h.fleet.cfg, n), account: account, answer: answer}
+	return premise{source: premiseSource{fact: n.Name}, title: factTitle(n), script: factScript(h.fleet.cfg, n), probe: n.Probe, account: account, answer: answer}
 }
 
 // premiseOf returns nil unless the value has been read.

@@ -92,6 +92,9 @@ func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *build
 	b.writeBacks.found = map[string]localWrite{}
 	b.restores = newRestores()
 	b.probes = probes{}
+	if e := r.engine; e.Premises != nil && !e.Check {
+		b.probes.noteAsked(e.Premises.Needs())
+	}
 	b.readFiles = readFiles{}
 	b.growth = buildstate.Growth{}
 	b.observed.files = map[string]*heldFile{}

@@ -168,6 +168,7 @@ func (c *comparison) compare(ctx context.Context, paused *sideBuild) (outdated b
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) && c.failsOnPrecondition(ctx, paused) {
 		c.warnOfKeptFiles(err)
+		c.refuseOutdated(c.factChangeIn(ctx, paused, nil))
 		return false, nil
 	}
 	if err != nil {

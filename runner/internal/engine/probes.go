@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
@@ -29,7 +30,7 @@ func (p probes) noteAsked(needs []recipes.Need) {
 	}
 }
 
-// noteGiven adds the facts that the run has not asked for, since its job has them from a saved plan.
+// noteGiven adds the facts of a build that have no probe yet.
 func (p probes) noteGiven(play *recipes.Play) {
 	for _, f := range usedFacts(play) {
 		if _, noted := p[keyOfFact(f)]; !noted {
@@ -38,11 +39,15 @@ func (p probes) noteGiven(play *recipes.Play) {
 	}
 }
 
-// changedIn returns the facts that a build first uses after a number of stages, and with a different probe.
-func (p probes) changedIn(play *recipes.Play, stages int) (changed []program.UsedFact) {
+// changedProbes returns the facts that a build first uses after a number of stages, and with a different probe.
+func (b *builder) changedProbes(play *recipes.Play, stages int) (changed []program.UsedFact) {
 	for _, f := range usedFacts(play) {
-		answered := p[keyOfFact(f)]
-		if f.Before >= stages && answered != "" && answered != f.Probe {
+		answered := b.probes[keyOfFact(f)]
+		if f.Before < stages || answered == "" || answered == f.Probe {
+			continue
+		}
+		clock := stepid.NewClock(b.run.started, time.Now()) // a minute outlasts the confirmation
+		if !clock.Explains(string(answered), string(f.Probe)) {
 			changed = append(changed, f)
 		}
 	}
@@ -76,6 +81,9 @@ func (b *builder) confirmProbes(ctx context.Context, changed []program.UsedFact,
 			break
 		}
 	}
+	if ctx.Err() != nil {
+		return nil
+	}
 	return changed
 }
 
@@ -86,7 +94,7 @@ func (b *builder) playWithCurrentFacts(ctx context.Context) (*recipes.Play, erro
 		return nil, err
 	}
 	b.probes.noteGiven(play)
-	changed := b.probes.changedIn(play, len(b.done))
+	changed := b.changedProbes(play, len(b.done))
 	if len(changed) == 0 {
 		return play, nil
 	}
@@ -123,11 +131,11 @@ func (c *comparison) factChangeIn(ctx context.Context, renewed, paused *sideBuil
 	}
 	follows := func(n recipes.Need) bool { return n.Before > c.at }
 	change := factChange{
-		outdated: c.probes.changedIn(renewed.Play, c.at+1),
+		outdated: c.changedProbes(renewed.Play, c.at+1),
 		adds:     slices.ContainsFunc(c.obtainable(renewed.Play), follows),
 	}
 	if paused != nil { // a recipe that reads a file before its stage asks for the old content
-		inOrder := c.probes.changedIn(paused.Play, c.at+1)
+		inOrder := c.changedProbes(paused.Play, c.at+1)
 		change.outdated = slices.DeleteFunc(change.outdated, func(f program.UsedFact) bool {
 			return !slices.ContainsFunc(inOrder, func(other program.UsedFact) bool { return keyOfFact(other) == keyOfFact(f) })
 		})
