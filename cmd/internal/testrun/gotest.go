@@ -56,7 +56,8 @@ func (j job) buildFlags() (flags string) {
 
 func (j job) arguments() []string {
 	dir, names := within(j.packages)
-	args := append([]string{"test", "-C", dir, "-json", "-vet=off"}, strings.Fields(j.buildFlags())...) // Lint vets
+	// Lint vets. To cache a result, Go would check each file that the tests have touched, which takes minutes for runner.
+	args := append([]string{"test", "-C", dir, "-json", "-vet=off", "-count=1"}, strings.Fields(j.buildFlags())...)
 	if j.race {
 		args = append(args, cheaply)
 	}

@@ -28,7 +28,7 @@ rest 1 ...`)
 	for _, p := range all {
 		jobs, _ := s.jobsOf(p, all)
 		for _, j := range jobs {
-			got = append(got, fmt.Sprint(p.Name, ": ", strings.Join(j.arguments()[5:], " ")))
+			got = append(got, fmt.Sprint(p.Name, ": ", strings.Join(j.arguments()[6:], " ")))
 		}
 	}
 	want := []string{

@@ -345,7 +345,7 @@ func TestSeries(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	out := &interrupter{word: "first round", cancel: cancel}
-	err := newResults(out).goTest(ctx, job{what: "All", packages: []string{"p"}, flags: []string{"-count=1"}}) // a cached result cannot be interrupted
+	err := newResults(out).goTest(ctx, job{what: "All", packages: []string{"p"}})
 	if !errors.Is(err, context.Canceled) || !strings.Contains(out.String(), "first round\nthe counts\n") {
 		t.Errorf("got the error %v and\n%s", err, out)
 	}
