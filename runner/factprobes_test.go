@@ -168,12 +168,12 @@ func TestFactWhoseProbeContainsALaterValue(t *testing.T) {
 	}
 }
 
-func TestPlanKeepsNoFactWhoseProbeHasAProvisionalResult(t *testing.T) {
+func TestPlanKeepsNoFactWhoseProbeHasANewResult(t *testing.T) {
 	t.Parallel()
+	applying := false
 	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
 		var read recipes.Step
 		p.AddError(a.onWeb(p, func(h *recipes.Host) {
-			h.Do(file.Content{Path: a.dir + "/out/version", Body: "new"})
 			read = h.Task(command.Read{Name: "version", Script: sh.Cmd("cat", a.dir+"/out/version")})
 		}))
 		version, known := p.Result(read)
@@ -184,13 +184,22 @@ func TestPlanKeepsNoFactWhoseProbeHasAProvisionalResult(t *testing.T) {
 		if !known {
 			return nil
 		}
+		if applying { // the comparison that precedes the run has read the version
+			a.write("out/version", "new")
+		}
 		return p.On("web", adding(file.Content{Path: a.dir + "/out/app", Body: text}))
 	})
 	a.write("out/version", "old")
 	a.write("out/app", "old")
-	err := planAndApply(a)
-	if got := a.read("out/app"); err == nil && got != "new" {
-		t.Errorf("the run has succeeded, but the host has %q", got)
+	job := recipes.Must(a.client.Prepare(t.Context(), a))
+	made, _, err := job.Plan(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	applying = true
+	_, err = job.ApplyPlan(t.Context(), made)
+	if !strings.Contains(fmt.Sprint(err), "not as planned") {
+		t.Errorf("error: %v", err)
 	}
 }
 
