@@ -105,7 +105,8 @@ type UsedFact struct {
 	Before     int // the number of stages that the build had added by then
 }
 
-// ForgottenFact names a fact of [PastHost] that exists once the run has dropped an answer, since its probe has changed.
+// ForgottenFact returns the name of a marker among the facts of [PastHost]. The run adds it when it drops the answer
+// to a fact whose probe has changed.
 func ForgottenFact(host, name string) string { return "forgotten " + stepid.Sum(host, name) }
 
 // OutlineOf returns the outline of the play that has a context. It has no steps unless the play has set them.

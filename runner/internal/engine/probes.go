@@ -15,13 +15,13 @@ import (
 
 // A fact is known by its name, but its probe may contain another fact, a result or a local file. So if a later build
 // has a different probe, the run asks the host again, or fails. It keeps the answer if a stage that has run may have
-// used it, or if the probe also varies by itself.
+// used it, or if the probe is nondeterministic.
 
 type factKey struct{ host, name string }
 
 func keyOfFact(f program.UsedFact) factKey { return factKey{f.Host, f.Name} }
 
-// probes has the probe that each answer belongs to. That is empty if it varies by itself.
+// probes maps each fact to the probe that its host has answered. An empty probe marks a nondeterministic one.
 type probes map[factKey]sh.Script
 
 func (p probes) noteAsked(needs []recipes.Need) {
@@ -30,7 +30,7 @@ func (p probes) noteAsked(needs []recipes.Need) {
 	}
 }
 
-// noteGiven adds the facts of a build that have no probe yet.
+// noteGiven records the probes of a build's facts, and keeps those that are already recorded.
 func (p probes) noteGiven(play *recipes.Play) {
 	for _, f := range usedFacts(play) {
 		if _, noted := p[keyOfFact(f)]; !noted {
@@ -87,7 +87,8 @@ func (b *builder) confirmProbes(ctx context.Context, changed []program.UsedFact,
 	return changed
 }
 
-// playWithCurrentFacts is like [builder.steadyPlay], but the play needs those facts again whose probes have changed.
+// playWithCurrentFacts is like [builder.steadyPlay], but drops each answer whose probe has changed. The play then
+// lists those facts among its needs.
 func (b *builder) playWithCurrentFacts(ctx context.Context) (*recipes.Play, error) {
 	play, err := b.steadyPlay(ctx)
 	if err != nil {
@@ -111,16 +112,18 @@ func (b *builder) playWithCurrentFacts(ctx context.Context) (*recipes.Play, erro
 	return b.steadyPlay(ctx)
 }
 
+// forget drops an answer. The fact of [program.PastHost] tells a saved plan's job to drop its copy too.
 func (b *builder) forget(f program.UsedFact) {
 	delete(b.facts[f.Host], f.Name)
 	b.facts.Add(program.PastHost, program.ForgottenFact(f.Host, f.Name), "")
 	b.gathered.needs = slices.DeleteFunc(b.gathered.needs, func(n recipes.Need) bool { return n.Host.Name == f.Host && n.Name == f.Name })
 }
 
-// factChange is what new local files change about the facts of the later stages, whose steps may not show that.
+// factChange is the effect of new local files on the facts of later stages. Comparing steps can miss it, since a
+// recipe may add no step with the old answer or without one.
 type factChange struct {
 	outdated []program.UsedFact
-	adds     bool // the recipe needs a further one
+	adds     bool // the recipe asks for an additional fact
 }
 
 // factChangeIn takes a new build, and one that was paused during the stage. Each may be nil.
