@@ -20,9 +20,9 @@ type Words map[datum]int
 func WordsOf(steps []Step, clock Clock) Words {
 	words := Words{}
 	for _, s := range steps {
-		for _, text := range s.WithoutSlowParts().Timeless().Texts {
-			text = clock.remove(text)
-			for _, word := range append(wordOrSign().FindAllString(text, -1), itemsIn(text)) {
+		for i, text := range s.WithoutSlowParts().Timeless().Texts {
+			items := itemsIn(s.Texts[i]) // digits that look like a time may split a digest
+			for _, word := range append(wordOrSign().FindAllString(clock.remove(text), -1), items) {
 				for _, part := range endsOf(word) {
 					words[datum{host: s.Host, line: s.Line, text: part}]++
 				}

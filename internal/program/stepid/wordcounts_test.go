@@ -39,6 +39,19 @@ func TestWordsLeaveOutValuesFromTheClock(t *testing.T) {
 	}
 }
 
+func TestDigestWithTheDigitsOfATimeIsOneItem(t *testing.T) {
+	noon := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
+	wordsOf := func(digest string) Words {
+		return WordsOf([]Step{{Content: Of("sum " + digest)}}, NewClock(noon, noon))
+	}
+	words := wordsOf("ab3456cd")
+	words.DropOld(wordsOf("ef1200ab"))
+	words.KeepEqual(wordsOf("cd7890ef"))
+	if len(words) > 0 {
+		t.Errorf("new words: %v", words)
+	}
+}
+
 func TestOnlyReordered(t *testing.T) {
 	for text, want := range map[string]bool{"b=2a=1": true, "a=1b=3": false} {
 		got := OnlyReordered([]Step{{Content: Of("a=1b=2")}}, []Step{{Content: Of(text)}})
