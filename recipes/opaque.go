@@ -2,7 +2,6 @@ package recipes
 
 import (
 	"fmt"
-	"reflect"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -14,11 +13,9 @@ import (
 // A task or an action of the user's may keep a value in a function, or behind a lock. Two builds then look the same
 // whatever that value is, so hrun compares what their methods return.
 
-// isOpaque reports whether a task of the user's has a function or a lock in the types of its own package.
-func isOpaque(t tasks.Task) bool { return stepid.HidesPart(undelegated(t), isUserTask) }
-
-func isUserTask(t reflect.Type) bool {
-	return !program.IsOwn(t.PkgPath()+".") && reflect.PointerTo(t).Implements(reflect.TypeFor[tasks.Task]())
+// isOpaque reports whether a task of the user's has a function or a lock. Those in hrun's own types hide no content.
+func isOpaque(t tasks.Task) bool {
+	return stepid.HidesPart(undelegated(t), func(pkg string) bool { return program.IsOwn(pkg + ".") })
 }
 
 // hidesContent reports whether the work's fields may be the same for different tasks of the user's.

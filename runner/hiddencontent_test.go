@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"text/template"
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
@@ -44,6 +45,20 @@ func (t *lockedTask) String() string                        { return "locked" }
 func (t *lockedTask) Probe() sh.Script                      { return t.get().Probe() }
 func (t *lockedTask) Plan(got string) (tasks.Change, error) { return t.get().Plan(got) }
 
+// templateTask keeps its content behind the lock of another package.
+type templateTask struct {
+	Path string
+	Body *template.Template
+}
+
+func (t templateTask) content() file.Content {
+	return file.Content{Path: t.Path, Body: t.Body.Root.String()}
+}
+
+func (t templateTask) String() string                        { return "template" }
+func (t templateTask) Probe() sh.Script                      { return t.content().Probe() }
+func (t templateTask) Plan(got string) (tasks.Change, error) { return t.content().Plan(got) }
+
 // lazyScript is a command that keeps its script in a function.
 type lazyScript func() command.Run
 
@@ -73,6 +88,9 @@ func hiddenContents() map[string]func(*recipes.Host, file.Content) {
 	return map[string]func(*recipes.Host, file.Content){
 		"a task with a function": func(h *recipes.Host, c file.Content) { h.Do(lazyTask(func() file.Content { return c })) },
 		"a task with a lock":     func(h *recipes.Host, c file.Content) { h.Do(&lockedTask{content: c}) },
+		"a task with a template": func(h *recipes.Host, c file.Content) {
+			h.Do(templateTask{c.Path, template.Must(template.New("body").Parse(c.Body))})
+		},
 		"such a task in After": func(h *recipes.Host, c file.Content) {
 			h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error {
 				h.Do(&lockedTask{content: c})
@@ -310,6 +328,26 @@ func TestHandlerInYAMLGetsANewValueThroughAnInventoryVariable(t *testing.T) {
 		})
 	})
 	a.client = runner.New(clientHosts(t, "control", `web banner="{{ body }}"`), runner.Options{})
+	a.write("dist/app", "old")
+	_, err := a.client.Apply(t.Context(), a)
+	if got := a.read("out/app"); err != nil || got != "new" {
+		t.Errorf("the host has %q; error: %v", got, err)
+	}
+}
+
+func TestHandlerInYAMLGetsANewValueThroughAnIncludedVariable(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		a.locally(p, "change", a.run("printf new >dist/app"))
+		body := a.read("dist/app")
+		return a.onWeb(p, func(h *recipes.Host) {
+			const yaml = "{name: write, copy: {content: '{{ banner }}', dest: '{{ path }}'}}"
+			write := playbook.Handler(h, yaml, vars.Named("body", body), vars.Named("path", a.dir+"/out/app"))
+			playbook.Task(h, "include_vars: '{{ file }}'", vars.Named("file", a.dir+"/dist/vars.yml"))
+			h.DoThen(command.Run{Name: "trigger", Script: "true"}, write)
+		})
+	})
+	a.write("dist/vars.yml", "banner: '{{ body }}'")
 	a.write("dist/app", "old")
 	_, err := a.client.Apply(t.Context(), a)
 	if got := a.read("out/app"); err != nil || got != "new" {

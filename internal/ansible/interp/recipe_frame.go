@@ -81,6 +81,9 @@ func (f *Frame) Task(w *Written, given vars.Ranked, late bool) (*Single, error) 
 		return s, w.once
 	}
 	f.addTask(s)
+	if w.loads {
+		f.play.recipe.loading[f.host.Name] = true
+	}
 	f.play.recipe.singles = append(f.play.recipe.singles, s)
 	return s, nil
 }

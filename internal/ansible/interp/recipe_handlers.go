@@ -34,6 +34,7 @@ func (f *Frame) Handler(w *Written, given func() (vars.Ranked, error)) program.I
 	f.unsealed = append(f.unsealed, func() (err error) {
 		s.Vars, err = given()
 		f.play.run.vars.Mask(s.Vars)
+		s.followsLoad = f.play.recipe.loading[f.host.Name]
 		return err
 	})
 	return program.Interpreted{Text: w.sum, Frame: f, Source: s}
@@ -41,9 +42,12 @@ func (f *Frame) Handler(w *Written, given func() (vars.Ranked, error)) program.I
 
 // Values implements [program.HandlerSource]. A role usually passes all of its variables, so it returns only those that
 // the handler or task names, directly or through another. It returns all if that may read a file or compute a name, or
-// if it names a variable of the inventory, which may be a template.
+// if it may use a variable of the inventory or of a file, which may be a template.
 func (s *Single) Values() any {
 	all, named := variablesOf(s.Vars), map[string]any{}
+	if s.followsLoad {
+		return all
+	}
 	words := wordsOf(strings.Join(stepid.Of(s.Node).Texts, " "))
 	inInventory := s.frame.host.Vars.Names()
 	for name := range all {

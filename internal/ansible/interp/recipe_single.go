@@ -21,6 +21,8 @@ type Single struct {
 	*Written
 	Vars vars.Ranked // from the recipe's structs; a handler has them once its frame is sealed
 
+	followsLoad bool // of a handler: its host may have variables from a file by then
+
 	frame     *Frame
 	turn      turn
 	syncPoint *syncPoint // nil if hosts do not wait for each other there

@@ -26,6 +26,7 @@ type Written struct {
 
 	tags        [][]string // see [program.Call.Tags]
 	includes    bool
+	loads       bool  // it may give the host variables from a file, which may be templates
 	stopsOthers bool  // it may have any_errors_fatal
 	once        error // says where it has run_once; may be nil
 	refusal     error // see [recipePosition.refusal]
@@ -37,6 +38,7 @@ type Written struct {
 type recipe struct {
 	roles   map[[2]string]*project.Role // by directory and name, since those without their source share a directory
 	hosts   map[int][]string            // by stage
+	loading map[string]bool             // the hosts that have a task with [Written.loads] so far
 	singles []*Single                   // except those that are added during the run
 	syncOrder
 }
@@ -45,7 +47,7 @@ type recipe struct {
 func (r *Run) Recipe(dir string) (*Play, error) {
 	p, err := r.Play(r.Loader.Bare(dir))
 	if err == nil {
-		p.recipe = &recipe{roles: map[[2]string]*project.Role{}, hosts: map[int][]string{}}
+		p.recipe = &recipe{roles: map[[2]string]*project.Role{}, hosts: map[int][]string{}, loading: map[string]bool{}}
 	}
 	return p, err
 }
@@ -114,10 +116,12 @@ func (p *Play) inspect(w *Written) {
 	templated := false
 	sc.single = &Single{Written: w}
 	sc.roles = []*project.Role{w.Role}
+	w.loads = len(w.public) > 0
 	p.forEachWithin(w.Task, sc, func(found foundTask) {
 		t := found.task
 		k := &found.scope.keywords
 		w.includes = w.includes || p.includes(t)
+		w.loads = w.loads || found.opaque || t.Module == "include_vars" || t.Module == "include_role"
 		w.stopsOthers = w.stopsOthers || found.opaque || k.AnyErrorsFatal != nil
 		w.refusal = cmp.Or(w.refusal, refusalInRecipe(t, found.scope))
 		if k.RunOnce != nil && !keyword.IsFalse([]value.Node{*k.RunOnce}) {

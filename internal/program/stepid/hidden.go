@@ -5,20 +5,20 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/secret"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 // HidesPart reports whether a value has a function or a struct with a lock, and so has more than its [Content].
 //
-// It only enters the types for which enters is true, and the other types of their packages. What the rest hide is rarely
-// content: a logger has a lock, and so has a host of the inventory.
-func HidesPart(value any, enters func(reflect.Type) bool) bool {
-	s := hiddenSearch{enters: enters}
-	return s.finds(reflect.ValueOf(value), "")
+// It does not enter the types of the packages that are skipped, nor those that only serve a program, such as a logger.
+func HidesPart(value any, skips func(pkg string) bool) bool {
+	s := hiddenSearch{skips: skips}
+	return s.finds(reflect.ValueOf(value))
 }
 
 type hiddenSearch struct {
-	enters func(reflect.Type) bool
-	seen   map[reference]bool
+	skips func(pkg string) bool
+	seen  map[reference]bool
 }
 
 // reference is a pointer, a map or a slice. A struct has the address of its first field, so the type counts too.
@@ -28,35 +28,30 @@ type reference struct {
 	length  int // of a slice
 }
 
-// finds reports whether v hides a part. Pkg is the package of the enclosing type, or "" if there is none.
-func (s *hiddenSearch) finds(v reflect.Value, pkg string) bool {
+func (s *hiddenSearch) finds(v reflect.Value) bool {
 	if v.Kind() == reflect.Interface {
 		v = v.Elem()
 	}
 	if !v.IsValid() || !mayHide(v.Type()) {
 		return false
 	}
-	if pkg != "" && isSharedStore(v.Type()) {
+	if isSharedStore(v.Type()) {
 		return true
 	}
-	isFunction := pkg != "" && v.Kind() == reflect.Func // whichever package has named its type
-	if own := v.Type().PkgPath(); own != "" && own != pkg && !isFunction {
-		if !s.enters(v.Type()) {
-			return false
-		}
-		pkg = own
+	if v.Kind() != reflect.Func && (s.skips(v.Type().PkgPath()) || hasNoContent(v.Type())) {
+		return false
 	}
 	switch v.Kind() {
 	case reflect.Func:
 		return !v.IsNil()
 	case reflect.Pointer:
-		return s.visit(v) && s.finds(v.Elem(), pkg)
+		return s.visit(v) && s.finds(v.Elem())
 	case reflect.Struct:
-		return secret.HasLock(v.Type()) || s.findsInFields(v, pkg)
+		return secret.HasLock(v.Type()) || s.findsInFields(v)
 	case reflect.Array:
-		return s.findsInElements(v, pkg)
+		return s.findsInElements(v)
 	}
-	return s.visit(v) && s.findsInElements(v, pkg)
+	return s.visit(v) && s.findsInElements(v)
 }
 
 // isSharedStore reports whether a type of package sync or atomic holds values of any kind.
@@ -65,18 +60,27 @@ func isSharedStore(t reflect.Type) bool {
 	return name == "sync.Map" || name == "sync/atomic.Value" || name == "sync/atomic.Pointer"
 }
 
-func (s *hiddenSearch) findsInFields(v reflect.Value, pkg string) bool {
+// hasNoContent reports whether a type is a logger, a lock, or a handle for something outside the program.
+func hasNoContent(t reflect.Type) bool {
+	switch t.PkgPath() {
+	case "context", "database/sql", "log/slog", "net", "net/http", "os", "sync", "sync/atomic", "testing":
+		return true
+	}
+	return strings.HasSuffix(t.Name(), "Logger") && !reflect.PointerTo(t).Implements(reflect.TypeFor[tasks.Task]())
+}
+
+func (s *hiddenSearch) findsInFields(v reflect.Value) bool {
 	for field, value := range v.Fields() {
-		if !isLeftOut(field) && s.finds(value, pkg) {
+		if !isLeftOut(field) && s.finds(value) {
 			return true
 		}
 	}
 	return false
 }
 
-func (s *hiddenSearch) findsInElements(v reflect.Value, pkg string) bool {
+func (s *hiddenSearch) findsInElements(v reflect.Value) bool {
 	for _, element := range v.Seq2() {
-		if s.finds(element, pkg) {
+		if s.finds(element) {
 			return true
 		}
 	}

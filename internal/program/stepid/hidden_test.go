@@ -2,11 +2,14 @@ package stepid
 
 import (
 	"io"
+	"log"
 	"log/slog"
-	"reflect"
 	"slices"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
+	"text/template"
 )
 
 type holder struct {
@@ -36,6 +39,10 @@ func TestHidesPart(t *testing.T) {
 		"plain data":          {holder{Text: "a", Parts: []any{1, []byte("b"), nil, make(chan int)}}, false},
 		"itself":              {circular, false},
 		"a logger":            {holder{Parts: []any{slog.New(slog.NewTextHandler(io.Discard, nil))}}, false},
+		"an older logger":     {holder{Parts: []any{log.New(io.Discard, "", 0)}}, false},
+		"handles":             {holder{Parts: []any{t.Context(), &sync.Mutex{}, &atomic.Int64{}}}, false},
+		"a skipped package":   {holder{Parts: []any{strings.NewReplacer()}}, false},
+		"a template":          {holder{Parts: []any{template.New("page")}}, true},
 		"a field left out":    {holder{Ignored: func() {}}, false},
 		"a function":          {holder{Make: func() {}}, true},
 		"a function in a map": {&holder{ByName: map[string]*holder{"a": {}, "b": {Make: func() {}}}}, true},
@@ -44,7 +51,7 @@ func TestHidesPart(t *testing.T) {
 		"a longer slice":      {holder{Parts: []any{list[:1], list}}, true},
 		"a lock":              {holder{Parts: []any{locked}}, true},
 	} {
-		got := HidesPart(c.value, func(t reflect.Type) bool { return t == reflect.TypeFor[holder]() })
+		got := HidesPart(c.value, func(pkg string) bool { return pkg == "strings" })
 		if got != c.want {
 			t.Errorf("%s: got %t, want %t", name, got, c.want)
 		}
