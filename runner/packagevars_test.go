@@ -21,7 +21,7 @@ func nextPort() string {
 
 func TestCounterInAPackageVariable(t *testing.T) {
 	t.Parallel()
-	const symptom = "runner/packagevars_test.go:18: each call of Build adds to the package variable lastPort"
+	const symptom = "runner/packagevars_test.go:18: each call of Build adds to the variable lastPort"
 	for _, use := range []string{"at once", "with a fact", "in a deferred task"} {
 		site := recipe(func(p *recipes.Play) error {
 			port := nextPort()

@@ -37,7 +37,7 @@ func (s *recipeState) warnings() (all []string) {
 		return all
 	}
 	for _, v := range s.variables {
-		all = append(all, warning.BuildState.Labelf("%s: each call of Build adds to the package variable %s, so tasks may get other values than after one call; %s",
+		all = append(all, warning.BuildState.Labelf("%s: each call of Build adds to the variable %s, so tasks may get other values than after one call; %s",
 			v.Place, v.Name, buildstate.Hint))
 	}
 	return all
@@ -89,6 +89,7 @@ func (j *Job) compareWork(ctx context.Context, first, second buildstate.Tally) e
 	}.Difference()
 	switch {
 	case found == nil:
+	case found.Symptom == buildstate.SeemsToCount && (s.warning != "" || len(s.variables) > 0): // those name the counter
 	case found.Certain:
 		s.err = errors.New(j.request.mask.Text(found.String())) // the engine gets no play, and so lacks its secrets
 	default:

@@ -170,6 +170,10 @@ func TestBuildThatDependsOnItsEarlierCalls(t *testing.T) {
 			r.calls++
 			r.write(h, r.calls)
 		}},
+		"a counter in a map": {warning: "seems to count", role: func(r *stateful, h *recipes.Host) {
+			r.seen[fmt.Sprint(len(r.seen))] = true
+			r.write(h, 8000+len(r.seen))
+		}},
 		"a counter that no task uses": {role: func(r *stateful, _ *recipes.Host) { r.calls++ }},
 		"a list that is reset": {role: func(r *stateful, h *recipes.Host) {
 			r.peers = append(r.peers[:0], h.Name)

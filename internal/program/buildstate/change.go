@@ -1,7 +1,6 @@
 package buildstate
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 
@@ -38,35 +37,6 @@ func changeOf(then, now Line) change {
 	}
 	return c
 }
-
-// replacementOf looks at the first host on which some words have replaced others, apart from the present time. It
-// returns the least old word, and whether the least new one is greater (+1) or less (-1). Direction is 0 if no word
-// has been replaced.
-func replacementOf(then, now Line) (old string, direction int) {
-	if then.Steps != now.Steps {
-		return "", 0
-	}
-	for _, host := range slices.Sorted(maps.Keys(now.Texts)) {
-		before, after := withoutCommon(then.Texts[host], now.Texts[host])
-		var lost, gained []string
-		for word, n := range after.WithoutSlowParts().ChangedWords(before.WithoutSlowParts()) {
-			if n < 0 {
-				lost = append(lost, word)
-			}
-			if n > 0 {
-				gained = append(gained, word)
-			}
-		}
-		if len(lost) > 0 && len(gained) > 0 {
-			old = slices.MinFunc(lost, compareWords)
-			return old, compareWords(slices.MinFunc(gained, compareWords), old)
-		}
-	}
-	return "", 0
-}
-
-// compareWords orders the numbers of any base by their value.
-func compareWords(a, b string) int { return cmp.Or(cmp.Compare(len(a), len(b)), cmp.Compare(a, b)) }
 
 // mostChanged returns the host of both builds whose texts differ most in length, or "" if there is none. Growth is
 // the number of bytes that all hosts have gained.

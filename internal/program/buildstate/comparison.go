@@ -20,6 +20,8 @@ const (
 	Grows   Symptom = "gets more tasks or values with each call of Build"
 	Shrinks Symptom = "is missing or incomplete after the first call of Build"
 	Counts  Symptom = "has a value that counts the calls of Build"
+
+	SeemsToCount Symptom = "has a number that seems to count the calls of Build"
 )
 
 // String describes it, with a hint.
@@ -44,8 +46,8 @@ type Comparison struct {
 	// at another item, so any difference may be chance.
 	Unfinished bool
 
-	// Strict reports whether any difference fails the run; nil means no. Only then are counters looked for, since
-	// the builds that confirm one would change the numbers that the hosts get.
+	// Strict reports whether any difference fails the run; nil means no. Only then is a counter confirmed, since
+	// further builds would change the numbers that the hosts get.
 	Strict func() bool
 
 	Build func() (Tally, error) // makes one more
@@ -54,7 +56,7 @@ type Comparison struct {
 // Difference returns the worst, or nil. It builds only if it has to confirm one, since each build adds to the state.
 func (c Comparison) Difference() (*Difference, error) {
 	found, err := c.gainOrLoss()
-	if found != nil || err != nil || c.Strict == nil {
+	if found != nil || err != nil {
 		return found, err
 	}
 	return c.counter()
@@ -144,33 +146,4 @@ func (c Comparison) confirmLoss(suspects []Line) (*Difference, error) {
 		return nil, nil
 	}
 	return &Difference{Line: suspects[0], Symptom: Shrinks, Certain: certain}, nil
-}
-
-// counter finds a line with a short word that rises with each build, or falls. That is never certain to do harm,
-// since the word may only have to be unique.
-func (c Comparison) counter() (*Difference, error) {
-	const (
-		builds    = 8 // ten random values are in order once in 1.8 million times
-		maxLength = 9 // a Unix time is longer
-	)
-	var suspects []Line
-	directions := map[string]int{}
-	for _, l := range c.Second {
-		old, direction := replacementOf(c.First.find(l), l)
-		if direction != 0 && len(old) <= maxLength {
-			suspects = append(suspects, l)
-			directions[l.key()] = direction
-		}
-	}
-	if len(suspects) == 0 || !c.Strict() {
-		return nil, nil
-	}
-	left, _, _, err := c.follow(suspects, builds, func(then, now Line) bool {
-		_, direction := replacementOf(then, now)
-		return direction != 0 && direction == directions[now.key()]
-	})
-	if len(left) == 0 {
-		return nil, err
-	}
-	return &Difference{Line: left[0], Symptom: Counts}, nil
 }

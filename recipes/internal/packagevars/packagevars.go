@@ -1,4 +1,5 @@
 // Package packagevars finds, in a recipe's source, the package variables that each build adds to and also reads.
+// The variables of main count as such, since they also outlast a build.
 // Two builds cannot show those: a counter looks like a random number, and some work only appears with a fact.
 //
 // It stays within one package, and reports no variable that a build may reset, or may add to only once.
@@ -49,6 +50,7 @@ type source struct {
 	files     []*ast.File
 	names     types.Info
 	methods   map[string][]ast.Node // by name
+	ofMain    map[types.Object]bool
 }
 
 // parse returns the package that has the calls. A directory may also have a generator in package main.
@@ -92,6 +94,9 @@ func (s *source) mayHaveAdditions() bool {
 			return true
 		})
 	}
+	for id := range s.declaredInMain() {
+		declared[id.Name] = true
+	}
 	return slices.ContainsFunc(slices.Collect(maps.Keys(addedTo)), func(name string) bool { return declared[name] })
 }
 
@@ -100,6 +105,10 @@ func (s *source) resolve() {
 	s.names = types.Info{Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{}}
 	config := types.Config{Error: func(error) {}}
 	_, _ = config.Check("", s.positions, s.files, &s.names)
+	s.ofMain = map[types.Object]bool{}
+	for id := range s.declaredInMain() {
+		s.ofMain[s.names.Defs[id]] = true
+	}
 	s.methods = map[string][]ast.Node{}
 	for _, file := range s.files {
 		for _, declaration := range file.Decls {
@@ -110,10 +119,29 @@ func (s *source) resolve() {
 	}
 }
 
-// variableOf returns nil unless the identifier names a package variable.
+// declaredInMain returns the variables of main outside its function literals, each with its value or nil.
+func (s *source) declaredInMain() map[*ast.Ident]ast.Expr {
+	all := map[*ast.Ident]ast.Expr{}
+	for _, file := range s.files {
+		for _, declaration := range file.Decls {
+			f, isFunction := declaration.(*ast.FuncDecl)
+			if !isFunction || f.Recv != nil || f.Name.Name != "main" {
+				continue
+			}
+			ast.Inspect(f, func(n ast.Node) bool {
+				maps.Copy(all, declaredBy(n))
+				_, isLiteral := n.(*ast.FuncLit)
+				return !isLiteral
+			})
+		}
+	}
+	return all
+}
+
+// variableOf returns nil unless the identifier names a package variable, or one of main.
 func (s *source) variableOf(id *ast.Ident) *types.Var {
 	variable, _ := s.names.Uses[id].(*types.Var)
-	if variable == nil || variable.Kind() != types.PackageVar {
+	if variable == nil || variable.Kind() != types.PackageVar && !s.ofMain[variable] {
 		return nil
 	}
 	return variable

@@ -105,6 +105,27 @@ func main() {
 	}
 }
 
+func TestGrowingVariablesOfMain(t *testing.T) {
+	for name, c := range map[string]struct{ function, before, build, want string }{
+		"a counter":           {"main", "port := 8000", "port++", "port"},
+		"a declaration":       {"main", "var port, other int", "port++", "port"},
+		"in a helper":         {"main", "port := 0; next := func() { port++ }", "next()", "port"},
+		"reset":               {"main", "port := 0", "port = 8000; port++", ""},
+		"of the build":        {"main", "", "port := 8000; port++", ""},
+		"of a helper":         {"main", "port := 0; sum := func() { port := 0; port++; use(port) }", "sum()", ""},
+		"of another function": {"newRole", "port := 8000", "port++", ""},
+	} {
+		text := "package main\nfunc " + c.function + "() { " + c.before + "\napply(func(p *recipes.Play) error { " + c.build + "; p.On(port) }) }"
+		var got []string
+		for _, found := range Growing(map[string][]byte{"main.go": []byte(text)}, []Place{{"main.go", 3}}) {
+			got = append(got, found.Variable)
+		}
+		if strings.Join(got, " ") != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
 func TestGrowingWithoutSource(t *testing.T) {
 	if got := Growing(nil, []Place{{"main.go", 8}}); got != nil {
 		t.Errorf("got %v", got)

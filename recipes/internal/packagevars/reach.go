@@ -70,6 +70,14 @@ func (s *source) functionsByObject() map[types.Object][]ast.Node {
 			all[o] = append(all[o], f)
 		}
 	}
+	addLiterals := func(variables map[*ast.Ident]ast.Expr) {
+		for id, value := range variables {
+			if literal := literalOf(value); literal != nil {
+				add(s.names.Defs[id], literal)
+			}
+		}
+	}
+	addLiterals(s.declaredInMain())
 	for _, file := range s.files {
 		ast.Inspect(file, func(n ast.Node) bool {
 			switch n := n.(type) {
@@ -82,11 +90,7 @@ func (s *source) functionsByObject() map[types.Object][]ast.Node {
 				}
 				return false
 			case *ast.ValueSpec:
-				for i, value := range n.Values[:min(len(n.Values), len(n.Names))] {
-					if literal := literalOf(value); literal != nil {
-						add(s.names.Defs[n.Names[i]], literal)
-					}
-				}
+				addLiterals(declaredBy(n))
 				return false
 			}
 			return true

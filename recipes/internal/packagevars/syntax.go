@@ -9,6 +9,31 @@ import (
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
+// declaredBy returns the variables of a declaration or of ":=", each with its value or nil.
+func declaredBy(n ast.Node) map[*ast.Ident]ast.Expr {
+	var names []*ast.Ident
+	var values []ast.Expr
+	switch n := n.(type) {
+	case *ast.ValueSpec:
+		names, values = n.Names, n.Values
+	case *ast.AssignStmt:
+		for _, target := range n.Lhs {
+			if id, isName := target.(*ast.Ident); isName && n.Tok == token.DEFINE {
+				names = append(names, id)
+			}
+		}
+		values = n.Rhs
+	}
+	if len(values) != len(names) {
+		values = make([]ast.Expr, len(names))
+	}
+	all := map[*ast.Ident]ast.Expr{}
+	for i, id := range names {
+		all[id] = values[i]
+	}
+	return all
+}
+
 // targetOfAddition returns x for "x++", "x += y", "x = x + y" and "x = append(x, y)", and otherwise nil.
 func targetOfAddition(n ast.Node) ast.Expr {
 	switch n := n.(type) {
