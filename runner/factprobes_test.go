@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -111,6 +112,26 @@ func TestRunFailsIfAManagedHostChangesTheProbeOfAFact(t *testing.T) {
 	_, err = a.client.Apply(t.Context(), a)
 	if err != nil {
 		t.Errorf("the next run: %v", err)
+	}
+}
+
+func TestNewFactAfterTheLastStageOfAManagedHost(t *testing.T) {
+	for old, want := range map[string]string{"old": "the fact old of web is out of date", "": "asks for the fact new of web, which is left for the next run"} {
+		t.Run("after "+old, func(t *testing.T) {
+			t.Parallel()
+			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+				p.AddError(p.On("all", adding(a.run("printf new >dist/app"))))
+				if name := a.read("dist/app"); name != "" {
+					p.Fact(webOf(p), name, "true")
+				}
+				return nil
+			})
+			a.write("dist/app", old)
+			result, err := a.client.Apply(t.Context(), a)
+			if !strings.Contains(fmt.Sprint(err, result.Warnings), want) || (err != nil) != (old != "") {
+				t.Errorf("warnings: %q; error: %v", result.Warnings, err)
+			}
+		})
 	}
 }
 
@@ -231,8 +252,9 @@ func TestDistributedRunFailsIfTheProbeOfAFactContainsAnother(t *testing.T) {
 	}
 }
 
-func TestFactWhoseProbeVariesIsReadOnce(t *testing.T) {
-	for kind, value := range map[string]func() string{
+// varyingValues may differ in each build.
+func varyingValues() map[string]func() string {
+	return map[string]func() string{
 		"nothing":      func() string { return "fixed" },
 		"random value": rand.Text,
 		"time":         func() string { return time.Now().Format(time.RFC3339Nano) },
@@ -240,7 +262,11 @@ func TestFactWhoseProbeVariesIsReadOnce(t *testing.T) {
 		"map": func() string {
 			return strings.Join(slices.Collect(maps.Keys(map[string]bool{"a": true, "b": true, "c": true})), ",")
 		},
-	} {
+	}
+}
+
+func TestFactWhoseProbeVariesIsReadOnce(t *testing.T) {
+	for kind, value := range varyingValues() {
 		for mode, apply := range map[string]func(*artifact) error{"a run": plainApply, "a plan": planAndApply} {
 			t.Run(kind+" in "+mode, func(t *testing.T) {
 				t.Parallel()
@@ -257,5 +283,49 @@ func TestFactWhoseProbeVariesIsReadOnce(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+func TestFactWhoseProbeVariesIsReadAgainAfterAChange(t *testing.T) {
+	for kind, value := range varyingValues() {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+				a.locally(p, "build", a.run("printf new >dist/app"))
+				return a.onWeb(p, func(h *recipes.Host) {
+					text, _ := h.Fact("text", sh.Cmd("true", value())+"; "+sh.Cmd("printf", a.read("dist/app")))
+					h.Do(file.Content{Path: a.dir + "/out/app", Body: text})
+				})
+			})
+			a.write("dist/app", "old")
+			err := plainApply(a)
+			if got := a.read("out/app"); err != nil || got != "new" {
+				t.Errorf("the host has %q; error: %v", got, err)
+			}
+		})
+	}
+}
+
+func TestRecipeThatCountsFailsOnlyForAnotherFileInAProbe(t *testing.T) {
+	for inProbe, want := range map[string]string{"dist/app": "the fact text of web is out of date", "dist/count": "<nil>"} {
+		t.Run(inProbe, func(t *testing.T) {
+			t.Parallel()
+			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+				count := recipes.Must(strconv.Atoi(a.read("dist/count")))
+				a.onControlNode(p, "build", func(h *recipes.Host) {
+					h.Do(file.Content{Path: a.dir + "/dist/count", Body: fmt.Sprint(count + 1)}, a.run("printf new >dist/app"))
+				})
+				return a.onWeb(p, func(h *recipes.Host) {
+					h.Fact("text", sh.Cmd("printf", a.read(inProbe)))
+					h.Do(command.Read{Name: "use", Script: "true"})
+				})
+			})
+			a.write("dist/app", "old")
+			a.write("dist/count", "41")
+			err := plainApply(a)
+			if !strings.Contains(fmt.Sprint(err), want) || a.read("dist/count") != "42" {
+				t.Errorf("the count is %s; error: %v", a.read("dist/count"), err)
+			}
+		})
 	}
 }

@@ -85,7 +85,7 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	if err == nil {
 		facts = c.factChangeIn(ctx, c.renewed, paused)
 	}
-	asks := facts.needsNewBuild() && !c.renewed.chose
+	asks := facts.needsNewBuild() && !c.renewed.chose && len(c.rewritten) == 0
 	grows := !outdated && err == nil && (asks || c.gainsLateStage(paused) || c.recountsFunctions(paused))
 	if (outdated || asks) && c.run.engine.share != nil { // one worker cannot change the play
 		return false, fmt.Errorf("stage %s has changed a local file, but the later stages have run with the old one; in a distributed run, make the file beforehand", c.done[c.at].Name)
@@ -106,7 +106,7 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 		c.watchRestores()
 	} else {
 		c.noteReference(paused)
-		c.refuseOutdated(facts)
+		c.reportFactChange(facts)
 	}
 	return outdated, err
 }
@@ -163,12 +163,12 @@ func (c *comparison) compare(ctx context.Context, paused *sideBuild) (outdated b
 	c.conceal(d.play)
 	if c.newOnly && !c.mayGetGoSteps() { // the recipe may mean such work for the next run
 		c.reportNewWork(d)
-		c.refuseOutdated(c.factChangeIn(ctx, d.play, paused))
+		c.reportFactChange(c.factChangeIn(ctx, d.play, paused))
 		return false, nil
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) && c.failsOnPrecondition(ctx, paused) {
 		c.warnOfKeptFiles(err)
-		c.refuseOutdated(c.factChangeIn(ctx, paused, nil))
+		c.reportFactChange(c.factChangeIn(ctx, paused, nil))
 		return false, nil
 	}
 	if err != nil {

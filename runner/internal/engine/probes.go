@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -14,55 +13,83 @@ import (
 )
 
 // A fact is known by its name, but its probe may contain another fact, a result or a local file. So if a later build
-// has a different probe, the run asks the host again, or fails. It keeps the answer if a stage that has run may have
-// used it, or if the probe is nondeterministic.
+// has a different probe, the run asks the host again, or fails. A probe that differs in each build has changed only
+// if all new builds give it the same new word.
 
 type factKey struct{ host, name string }
 
 func keyOfFact(f program.UsedFact) factKey { return factKey{f.Host, f.Name} }
 
-// probes maps each fact to the probe that its host has answered. An empty probe marks a nondeterministic one.
-type probes map[factKey]sh.Script
+// answeredProbe is the probe that a host has answered.
+type answeredProbe struct {
+	script sh.Script
+	varies bool // builds with the same input have had different ones
+}
+
+type probes map[factKey]*answeredProbe
 
 func (p probes) noteAsked(needs []recipes.Need) {
 	for _, n := range needs {
-		p[factKey{n.Host.Name, n.Name}] = n.Probe
+		p[factKey{n.Host.Name, n.Name}] = &answeredProbe{script: n.Probe}
 	}
 }
 
 // noteGiven records the probes of a build's facts, and keeps those that are already recorded.
 func (p probes) noteGiven(play *recipes.Play) {
 	for _, f := range usedFacts(play) {
-		if _, noted := p[keyOfFact(f)]; !noted {
-			p[keyOfFact(f)] = f.Probe
+		if p[keyOfFact(f)] == nil {
+			p[keyOfFact(f)] = &answeredProbe{script: f.Probe}
 		}
 	}
-}
-
-// changedProbes returns the facts that a build first uses after a number of stages, and with a different probe.
-func (b *builder) changedProbes(play *recipes.Play, stages int) (changed []program.UsedFact) {
-	for _, f := range usedFacts(play) {
-		answered := b.probes[keyOfFact(f)]
-		if f.Before < stages || answered == "" || answered == f.Probe {
-			continue
-		}
-		clock := stepid.NewClock(b.run.started, time.Now()) // a minute outlasts the confirmation
-		if !clock.Explains(string(answered), string(f.Probe)) {
-			changed = append(changed, f)
-		}
-	}
-	return changed
 }
 
 func usedFacts(play *recipes.Play) []program.UsedFact {
 	return program.OutlineOf(play.Context()).UsedFacts()
 }
 
-// confirmProbes returns those of the changed facts whose probes stay the same in further builds.
-func (b *builder) confirmProbes(ctx context.Context, changed []program.UsedFact, build func() (*recipes.Play, error)) []program.UsedFact {
+// changedProbe is a fact whose probe differs from the one that was answered.
+type changedProbe struct {
+	program.UsedFact
+	newWords  stepid.Words
+	onlyWords bool // no other difference counts
+}
+
+func (p changedProbe) isExplained() bool { return p.onlyWords && len(p.newWords) == 0 }
+
+// recentClock also covers the time that a confirmation takes.
+func (b *builder) recentClock() stepid.Clock {
+	return stepid.NewClock(b.run.started, time.Now().Add(time.Minute))
+}
+
+func wordsOfProbe(probe sh.Script, clock stepid.Clock) stepid.Words {
+	return stepid.WordsOf([]stepid.Step{{Content: stepid.Of(probe)}}, clock)
+}
+
+// changedProbes returns the facts that a build first uses after a number of stages, and with a different probe.
+// A fact that it uses sooner cannot depend on those stages.
+func (b *builder) changedProbes(play *recipes.Play, stages int) (changed []changedProbe) {
+	for _, f := range usedFacts(play) {
+		answered := b.probes[keyOfFact(f)]
+		if f.Before < stages || answered == nil || answered.script == "" || answered.script == f.Probe {
+			continue
+		}
+		clock := b.recentClock()
+		if clock.Explains(string(answered.script), string(f.Probe)) {
+			continue
+		}
+		words := wordsOfProbe(f.Probe, clock)
+		words.DropOld(wordsOfProbe(answered.script, clock))
+		changed = append(changed, changedProbe{UsedFact: f, newWords: words, onlyWords: answered.varies})
+	}
+	return slices.DeleteFunc(changed, changedProbe.isExplained)
+}
+
+// confirmProbes returns those of the changes that further builds have too.
+func (b *builder) confirmProbes(ctx context.Context, changed []changedProbe, build func() (*recipes.Play, error)) []changedProbe {
 	if len(changed) == 0 {
 		return nil
 	}
+	clock := b.recentClock()
 	for range stepid.Confirmations(ctx) {
 		play, err := build()
 		if err != nil { // it may fail in another order
@@ -70,13 +97,15 @@ func (b *builder) confirmProbes(ctx context.Context, changed []program.UsedFact,
 		}
 		now := probes{}
 		now.noteGiven(play)
-		varies := func(f program.UsedFact) bool { return cmp.Or(now[keyOfFact(f)], f.Probe) != f.Probe }
-		for _, f := range changed {
-			if varies(f) {
-				b.probes[keyOfFact(f)] = ""
+		for i, p := range changed {
+			key := keyOfFact(p.UsedFact)
+			if now[key] != nil && now[key].script != p.Probe {
+				b.probes[key].varies = true
+				changed[i].onlyWords = true
+				p.newWords.KeepEqual(wordsOfProbe(now[key].script, clock))
 			}
 		}
-		changed = slices.DeleteFunc(changed, varies)
+		changed = slices.DeleteFunc(changed, changedProbe.isExplained)
 		if len(changed) == 0 {
 			break
 		}
@@ -106,7 +135,7 @@ func (b *builder) playWithCurrentFacts(ctx context.Context) (*recipes.Play, erro
 		if b.run.engine.share != nil { // one worker cannot decide to ask
 			return nil, fmt.Errorf("the probe of the fact %s has changed since %s answered it; in a distributed run, ask for a fact only once the values in its probe are known", f.Name, f.Host)
 		}
-		b.forget(f)
+		b.forget(f.UsedFact)
 	}
 	b.first = baselines{}
 	return b.steadyPlay(ctx)
@@ -117,45 +146,4 @@ func (b *builder) forget(f program.UsedFact) {
 	delete(b.facts[f.Host], f.Name)
 	b.facts.Add(program.PastHost, program.ForgottenFact(f.Host, f.Name), "")
 	b.gathered.needs = slices.DeleteFunc(b.gathered.needs, func(n recipes.Need) bool { return n.Host.Name == f.Host && n.Name == f.Name })
-}
-
-// factChange is the effect of new local files on the facts of later stages. Comparing steps can miss it, since a
-// recipe may add no step with the old answer or without one.
-type factChange struct {
-	outdated []program.UsedFact
-	adds     bool // the recipe asks for an additional fact
-}
-
-// factChangeIn takes a new build, and one that was paused during the stage. Each may be nil.
-func (c *comparison) factChangeIn(ctx context.Context, renewed, paused *sideBuild) factChange {
-	buildsAnyway := c.at+1 == len(c.done) && len(c.results)+len(c.awaited) > 0
-	if renewed == nil || buildsAnyway || len(c.rewritten) > 0 {
-		return factChange{}
-	}
-	follows := func(n recipes.Need) bool { return n.Before > c.at }
-	change := factChange{
-		outdated: c.changedProbes(renewed.Play, c.at+1),
-		adds:     slices.ContainsFunc(c.obtainable(renewed.Play), follows),
-	}
-	if paused != nil { // a recipe that reads a file before its stage asks for the old content
-		inOrder := c.changedProbes(paused.Play, c.at+1)
-		change.outdated = slices.DeleteFunc(change.outdated, func(f program.UsedFact) bool {
-			return !slices.ContainsFunc(inOrder, func(other program.UsedFact) bool { return keyOfFact(other) == keyOfFact(f) })
-		})
-		change.adds = change.adds && slices.ContainsFunc(c.obtainable(paused.Play), follows)
-	}
-	change.outdated = c.confirmProbes(ctx, change.outdated, func() (*recipes.Play, error) { return c.buildToCompare(c.facts) })
-	return change
-}
-
-func (f factChange) needsNewBuild() bool { return f.adds || len(f.outdated) > 0 }
-
-// refuseOutdated fails the run at its end if a fact is out of date. It is for a run that keeps its build.
-func (c *comparison) refuseOutdated(change factChange) {
-	if len(change.outdated) == 0 {
-		return
-	}
-	f := change.outdated[0]
-	c.errAtEnd = cmp.Or(c.errAtEnd, fmt.Errorf("the fact %s of %s is out of date: stage %s has changed a local file that its probe depends on; "+
-		"run again, and ask for that fact after Play.Result for the task that makes the file", f.Name, f.Host, c.done[c.at].Name))
 }

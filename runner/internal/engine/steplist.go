@@ -3,7 +3,6 @@ package engine
 import (
 	"context"
 	"slices"
-	"time"
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
@@ -111,7 +110,7 @@ const enoughForAnOrder = 100
 
 // addedValues returns the new values that the steps of every new build have, unlike a time or a random value.
 func (c *comparison) addedValues(ctx context.Context, old, now stepList, known stepid.Values, listOf func(*sideBuild) stepList) stepid.Values {
-	clock := stepid.NewClock(c.run.started, time.Now().Add(time.Minute)) // the builds below take some time
+	clock := c.recentClock()
 	valuesOf := func(steps, others []stepid.Step) stepid.Values {
 		return stepid.Detailed(stepid.Except(steps, others), others, clock)
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/hrun-dev/hrun/internal/localos/fileaccess"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -33,7 +32,7 @@ func (c *comparison) outdatedAmong(ctx context.Context, v varyingWork) stepid.Va
 	if len(ran) == 0 {
 		return nil
 	}
-	clock := stepid.NewClock(c.run.started, time.Now().Add(time.Minute)) // the builds below take some time
+	clock := c.recentClock()
 	wordsOf := func(steps []stepid.Step) stepid.Words { return stepid.WordsOf(v.values.OnLines(steps), clock) }
 	first := v.rebuild()
 	now := first()

@@ -1,0 +1,100 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/recipes"
+)
+
+// factChange is the effect of new local files on the facts of later stages. Comparing steps can miss it, since a
+// recipe may add no step with the old answer or without one.
+type factChange struct {
+	outdated []program.UsedFact // their probes have changed, or other facts have taken their place
+	added    []recipes.Need
+}
+
+func (f factChange) needsNewBuild() bool { return len(f.outdated)+len(f.added) > 0 }
+
+// factChangeIn takes a new build, and one that was paused during the stage. Each may be nil.
+func (c *comparison) factChangeIn(ctx context.Context, renewed, paused *sideBuild) (change factChange) {
+	buildsAnyway := c.at+1 == len(c.done) && len(c.results)+len(c.awaited) > 0
+	if renewed == nil || buildsAnyway {
+		return change
+	}
+	changed := c.uncountedProbes(renewed.Play)
+	change.added = c.addedFacts(renewed.Play)
+	if paused != nil { // a recipe that reads a file before its stage asks for the old content
+		inOrder := c.uncountedProbes(paused.Play)
+		changed = slices.DeleteFunc(changed, func(p changedProbe) bool {
+			return !slices.ContainsFunc(inOrder, func(other changedProbe) bool { return keyOfFact(other.UsedFact) == keyOfFact(p.UsedFact) })
+		})
+	}
+	if paused != nil && len(c.addedFacts(paused.Play)) == 0 {
+		change.added = nil
+	}
+	for _, p := range c.confirmProbes(ctx, changed, func() (*recipes.Play, error) { return c.buildToCompare(c.facts) }) {
+		change.outdated = append(change.outdated, p.UsedFact)
+	}
+	change.outdated = append(change.outdated, c.replacedFacts(renewed.Play, change.added)...)
+	return change
+}
+
+// uncountedProbes returns the changed probes of later stages, apart from a count; see [comparison.keepValues].
+func (c *comparison) uncountedProbes(play *recipes.Play) []changedProbe {
+	changed := c.changedProbes(play, c.at+1)
+	if len(c.rewritten) == 0 {
+		return changed
+	}
+	for i, p := range changed {
+		p.newWords.DropCounted(c.late.counted)
+		changed[i].onlyWords = true
+	}
+	return slices.DeleteFunc(changed, changedProbe.isExplained)
+}
+
+// addedFacts returns those that a new build lacks for the later stages, unless they are named after a count.
+func (c *comparison) addedFacts(play *recipes.Play) []recipes.Need {
+	counted := slices.Collect(maps.Keys(c.late.counted))
+	return slices.DeleteFunc(c.obtainable(play), func(n recipes.Need) bool {
+		return n.Before <= c.at || slices.ContainsFunc(counted, func(word string) bool { return strings.Contains(n.Name, word) })
+	})
+}
+
+// replacedFacts returns those of the later stages that a new build drops, on the hosts for which it adds others.
+func (c *comparison) replacedFacts(renewed *recipes.Play, added []recipes.Need) (replaced []program.UsedFact) {
+	if len(added) == 0 {
+		return nil
+	}
+	kept := probes{}
+	kept.noteGiven(renewed)
+	for _, f := range usedFacts(c.last) {
+		hasOther := slices.ContainsFunc(added, func(n recipes.Need) bool { return n.Host.Name == f.Host })
+		if f.Before > c.at && hasOther && kept[keyOfFact(f)] == nil {
+			replaced = append(replaced, f)
+		}
+	}
+	return replaced
+}
+
+// reportFactChange is for a run that keeps its build. That fails at its end if a fact is out of date.
+func (c *comparison) reportFactChange(change factChange) {
+	const hint = "ask for that fact after Play.Result for the task that makes the file"
+	stage := c.done[c.at].Name
+	switch {
+	case len(change.outdated) > 0:
+		f := change.outdated[0]
+		err := fmt.Errorf("the fact %s of %s is out of date: stage %s has changed a local file that it depends on; run again, and %s", f.Name, f.Host, stage, hint)
+		c.errAtEnd = cmp.Or(c.errAtEnd, err)
+	case len(change.added) > 0:
+		n := change.added[0]
+		c.run.events.Warn(warning.LocalFile.Labelf("with the files that stage %s has made, the recipe asks for the fact %s of %s, which is left for the next run; %s",
+			stage, n.Name, n.Host.Name, hint))
+	}
+}
