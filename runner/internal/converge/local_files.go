@@ -50,6 +50,8 @@ type localChanges struct {
 	count    atomic.Int64
 	byScript atomic.Bool // one of them has [LocalChange.Script]
 
+	sideEffects sideEffects
+
 	watched bool // see [Fleet.WatchLocalTasks]
 
 	readBoot sync.Once

@@ -225,6 +225,10 @@ func (b *builder) afterStage(ctx context.Context, s *recipes.Stage) bool {
 	var err error
 	b.outdated, err = c.followLocalFiles(ctx)
 	b.dropReserve()
+	sideEffects := b.run.fleet.TakeSideEffects()
+	if err == nil && len(c.changes) == 0 {
+		err = c.checkSideEffects(ctx, sideEffects)
+	}
 	if err == nil {
 		c.stopAfterFailedMakers(ctx)
 		err = c.settersAfterStage(ctx)
