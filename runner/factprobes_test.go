@@ -116,7 +116,7 @@ func TestRunFailsIfAManagedHostChangesTheProbeOfAFact(t *testing.T) {
 }
 
 func TestNewFactAfterTheLastStageOfAManagedHost(t *testing.T) {
-	for old, want := range map[string]string{"old": "the fact old of web is out of date", "": "asks for the fact new of web, which is left for the next run"} {
+	for old, want := range map[string]string{"old": "asks for the fact new of web instead of one", "": "asks for the fact new of web, which is left for the next run"} {
 		t.Run("after "+old, func(t *testing.T) {
 			t.Parallel()
 			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
@@ -307,16 +307,17 @@ func TestFactWhoseProbeVariesIsReadAgainAfterAChange(t *testing.T) {
 }
 
 func TestRecipeThatCountsFailsOnlyForAnotherFileInAProbe(t *testing.T) {
-	for inProbe, want := range map[string]string{"dist/app": "the fact text of web is out of date", "dist/count": "<nil>"} {
+	for inProbe, want := range map[string]string{"app": "the fact text of web is out of date", "count": "<nil>"} {
 		t.Run(inProbe, func(t *testing.T) {
 			t.Parallel()
 			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
-				count := recipes.Must(strconv.Atoi(a.read("dist/count")))
+				count := func() string { return fmt.Sprint(recipes.Must(strconv.Atoi(a.read("dist/count"))) + 1) }
 				a.onControlNode(p, "build", func(h *recipes.Host) {
-					h.Do(file.Content{Path: a.dir + "/dist/count", Body: fmt.Sprint(count + 1)}, a.run("printf new >dist/app"))
+					h.Do(file.Content{Path: a.dir + "/dist/count", Body: count()}, a.run("printf new >dist/app"))
 				})
 				return a.onWeb(p, func(h *recipes.Host) {
-					h.Fact("text", sh.Cmd("printf", a.read(inProbe)))
+					values := map[string]string{"app": a.read("dist/app"), "count": count()}
+					h.Fact("text", sh.Cmd("printf", values[inProbe]))
 					h.Do(command.Read{Name: "use", Script: "true"})
 				})
 			})

@@ -52,7 +52,7 @@ type templateTask struct {
 }
 
 func (t templateTask) content() file.Content {
-	return file.Content{Path: t.Path, Body: t.Body.Root.String()}
+	return file.Content{Path: t.Path, Body: t.Body.Lookup("part").Root.String()}
 }
 
 func (t templateTask) String() string                        { return "template" }
@@ -89,7 +89,9 @@ func hiddenContents() map[string]func(*recipes.Host, file.Content) {
 		"a task with a function": func(h *recipes.Host, c file.Content) { h.Do(lazyTask(func() file.Content { return c })) },
 		"a task with a lock":     func(h *recipes.Host, c file.Content) { h.Do(&lockedTask{content: c}) },
 		"a task with a template": func(h *recipes.Host, c file.Content) {
-			h.Do(templateTask{c.Path, template.Must(template.New("body").Parse(c.Body))})
+			set := template.New("set")
+			template.Must(set.New("part").Parse(c.Body))
+			h.Do(templateTask{c.Path, set})
 		},
 		"such a task in After": func(h *recipes.Host, c file.Content) {
 			h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error {

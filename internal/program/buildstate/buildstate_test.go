@@ -39,11 +39,11 @@ func formatted(format string, start int64) func(int) Tally {
 	return func(n int) Tally { return files(fmt.Sprintf(format, start+int64(n))) }
 }
 
-// sharedCounter gives each of two lines every other number.
-func sharedCounter(n int) Tally {
-	second := files(fmt.Sprint(2*n + 1))
+// twoLines is a build in which each of two lines has a number.
+func twoLines(a, b int) Tally {
+	second := files(fmt.Sprint(b))
 	second[0].Place = "site.go:4"
-	return append(files(fmt.Sprint(2*n)), second...)
+	return append(files(fmt.Sprint(a)), second...)
 }
 
 // minutes returns builds that are a minute apart.
@@ -89,16 +89,17 @@ func TestDifference(t *testing.T) {
 		"unfinished, items by size":   {build: func(n int) Tally { return scripts(n%6 + 1) }, settings: unfinished, maxBuilds: 6},
 		"unfinished, a rare item":     {build: rareItem, settings: unfinished, maxBuilds: 21},
 
-		"a counter":                 {build: ports, want: "likely counter", maxBuilds: 2},
-		"a countdown":               {build: func(n int) Tally { return ports(-n) }, want: "likely counter", maxBuilds: 2},
-		"a number in a word":        {build: formatted("veth%d", 5), want: "likely counter", maxBuilds: 2},
-		"a number for each host":    {build: func(n int) Tally { return files(fmt.Sprint(6*n), fmt.Sprint(6*n+3)) }, want: "likely counter", maxBuilds: 2},
-		"a counter in two lines":    {build: sharedCounter, want: "likely counter", maxBuilds: 2},
-		"another number":            {build: func(n int) Tally { return files(fmt.Sprint(7 * n)) }, maxBuilds: 2},
-		"swapped numbers":           {build: func(n int) Tally { return files(fmt.Sprint(n), fmt.Sprint(3-n)) }, maxBuilds: 2},
-		"the next minute":           {build: minutes(time.Now().Add(-2 * time.Minute)), maxBuilds: 2},
-		"unfinished, the next item": {build: ports, settings: unfinished, maxBuilds: 2},
-		"edited, the next number":   {build: ports, settings: Comparison{MayBeEdited: true}, maxBuilds: 2},
+		"a counter":                   {build: ports, want: "likely counter", maxBuilds: 2},
+		"a countdown":                 {build: func(n int) Tally { return files(fmt.Sprint(20-2*n), fmt.Sprint(19-2*n)) }, want: "likely counter", maxBuilds: 2},
+		"a number in a word":          {build: formatted("veth%d", 5), want: "likely counter", maxBuilds: 2},
+		"a number for each host":      {build: func(n int) Tally { return files(fmt.Sprint(6*n), fmt.Sprint(6*n+3)) }, want: "likely counter", maxBuilds: 2},
+		"a counter in two lines":      {build: func(n int) Tally { return twoLines(2*n, 2*n+1) }, want: "likely counter", maxBuilds: 2},
+		"numbers that two lines swap": {build: func(n int) Tally { return twoLines(n, 3-n) }, maxBuilds: 2},
+		"another number":              {build: func(n int) Tally { return files(fmt.Sprint(7 * n)) }, maxBuilds: 2},
+		"swapped numbers":             {build: func(n int) Tally { return files(fmt.Sprint(n), fmt.Sprint(3-n)) }, maxBuilds: 2},
+		"the next minute":             {build: minutes(time.Now().Add(-2 * time.Minute)), maxBuilds: 2},
+		"unfinished, the next item":   {build: ports, settings: unfinished, maxBuilds: 2},
+		"edited, the next number":     {build: ports, settings: Comparison{MayBeEdited: true}, maxBuilds: 2},
 
 		"strict, a counter":          {build: ports, settings: strict, want: "counter", maxBuilds: 10},
 		"strict, a countdown":        {build: func(n int) Tally { return ports(-n) }, settings: strict, want: "counter", maxBuilds: 10},

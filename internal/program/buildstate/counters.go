@@ -52,25 +52,32 @@ func (c Comparison) likelyCounter(suspects []Line) *Difference {
 	}
 	clock := stepid.NewClock(time.Now().Add(-10*time.Minute), time.Now()) // the first build may precede a prompt
 	var allOld, allNew []int
+	var found *Difference
 	for _, l := range suspects {
 		old, now := replacedNumbers(c.First.find(l), l, clock)
-		if continues(old, now) {
-			return &Difference{Line: l, Symptom: SeemsToCount}
+		if found == nil && continues(old, now) {
+			found = &Difference{Line: l, Symptom: SeemsToCount}
 		}
 		allOld, allNew = append(allOld, old...), append(allNew, now...)
 	}
-	if continues(allOld, allNew) {
+	switch {
+	case slices.Equal(distinct(allOld), distinct(allNew)): // a loop over a map has only moved them
+		return nil
+	case found == nil && continues(allOld, allNew):
 		return &Difference{Line: suspects[0], Symptom: SeemsToCount}
 	}
-	return nil
+	return found
 }
 
 // continues reports whether two sets of numbers are the halves of one series with equal steps. Any two numbers are,
-// so their step has to be one that people count in.
+// so those have to rise, by a step that people count in.
 func continues(old, now []int) bool {
 	old, now = distinct(old), distinct(now)
 	if len(old) == 0 || len(old) != len(now) {
 		return false
+	}
+	if len(old) == 1 {
+		return slices.Contains([]int{1, 10, 100, 1000}, now[0]-old[0])
 	}
 	if now[0] < old[0] {
 		old, now = now, old
@@ -82,7 +89,7 @@ func continues(old, now []int) bool {
 			return false
 		}
 	}
-	return step > 0 && (len(old) > 1 || slices.Contains([]int{1, 10, 100, 1000}, step))
+	return true
 }
 
 func distinct(numbers []int) []int { return slices.Compact(slices.Sorted(slices.Values(numbers))) }

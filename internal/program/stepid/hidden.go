@@ -5,19 +5,23 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/secret"
-	"github.com/hrun-dev/hrun/tasks"
 )
 
 // HidesPart reports whether a value has a function or a struct with a lock, and so has more than its [Content].
 //
 // It does not enter the types of the packages that are skipped, nor those that only serve a program, such as a logger.
 func HidesPart(value any, skips func(pkg string) bool) bool {
-	s := hiddenSearch{skips: skips}
-	return s.finds(reflect.ValueOf(value))
+	v := reflect.Indirect(reflect.ValueOf(value))
+	if !v.IsValid() {
+		return false
+	}
+	s := hiddenSearch{skips: skips, own: v.Type().PkgPath()}
+	return s.finds(v)
 }
 
 type hiddenSearch struct {
 	skips func(pkg string) bool
+	own   string // the package of the value
 	seen  map[reference]bool
 }
 
@@ -38,7 +42,7 @@ func (s *hiddenSearch) finds(v reflect.Value) bool {
 	if isSharedStore(v.Type()) {
 		return true
 	}
-	if v.Kind() != reflect.Func && (s.skips(v.Type().PkgPath()) || hasNoContent(v.Type())) {
+	if v.Kind() != reflect.Func && (s.skips(v.Type().PkgPath()) || s.hasNoContent(v.Type())) {
 		return false
 	}
 	switch v.Kind() {
@@ -61,12 +65,12 @@ func isSharedStore(t reflect.Type) bool {
 }
 
 // hasNoContent reports whether a type is a logger, a lock, or a handle for something outside the program.
-func hasNoContent(t reflect.Type) bool {
+func (s *hiddenSearch) hasNoContent(t reflect.Type) bool {
 	switch t.PkgPath() {
 	case "context", "database/sql", "log/slog", "net", "net/http", "os", "sync", "sync/atomic", "testing":
 		return true
 	}
-	return strings.HasSuffix(t.Name(), "Logger") && !reflect.PointerTo(t).Implements(reflect.TypeFor[tasks.Task]())
+	return strings.HasSuffix(t.Name(), "Logger") && t.PkgPath() != s.own
 }
 
 func (s *hiddenSearch) findsInFields(v reflect.Value) bool {

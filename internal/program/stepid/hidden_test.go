@@ -20,6 +20,8 @@ type holder struct {
 	Ignored func() `digest:"-"`
 }
 
+type accessLogger struct{ Format func() string }
+
 type guarded struct{ mu sync.Mutex }
 
 func TestHidesPart(t *testing.T) {
@@ -34,22 +36,23 @@ func TestHidesPart(t *testing.T) {
 		value any
 		want  bool
 	}{
-		"nothing":             {nil, false},
-		"a nil pointer":       {(*holder)(nil), false},
-		"plain data":          {holder{Text: "a", Parts: []any{1, []byte("b"), nil, make(chan int)}}, false},
-		"itself":              {circular, false},
-		"a logger":            {holder{Parts: []any{slog.New(slog.NewTextHandler(io.Discard, nil))}}, false},
-		"an older logger":     {holder{Parts: []any{log.New(io.Discard, "", 0)}}, false},
-		"handles":             {holder{Parts: []any{t.Context(), &sync.Mutex{}, &atomic.Int64{}}}, false},
-		"a skipped package":   {holder{Parts: []any{strings.NewReplacer()}}, false},
-		"a template":          {holder{Parts: []any{template.New("page")}}, true},
-		"a field left out":    {holder{Ignored: func() {}}, false},
-		"a function":          {holder{Make: func() {}}, true},
-		"a function in a map": {&holder{ByName: map[string]*holder{"a": {}, "b": {Make: func() {}}}}, true},
-		"an iterator":         {holder{Parts: []any{slices.Values([]string{"a"})}}, true},
-		"a shared map":        {holder{Parts: []any{&sync.Map{}}}, true},
-		"a longer slice":      {holder{Parts: []any{list[:1], list}}, true},
-		"a lock":              {holder{Parts: []any{locked}}, true},
+		"nothing":                            {nil, false},
+		"a nil pointer":                      {(*holder)(nil), false},
+		"plain data":                         {holder{Text: "a", Parts: []any{1, []byte("b"), nil, make(chan int)}}, false},
+		"itself":                             {circular, false},
+		"a logger":                           {holder{Parts: []any{slog.New(slog.NewTextHandler(io.Discard, nil))}}, false},
+		"an older logger":                    {holder{Parts: []any{log.New(io.Discard, "", 0)}}, false},
+		"handles":                            {holder{Parts: []any{t.Context(), &sync.Mutex{}, &atomic.Int64{}}}, false},
+		"a skipped package":                  {holder{Parts: []any{strings.NewReplacer()}}, false},
+		"a type that is named like a logger": {holder{Parts: []any{accessLogger{func() string { return "" }}}}, true},
+		"a template":                         {holder{Parts: []any{template.New("page")}}, true},
+		"a field left out":                   {holder{Ignored: func() {}}, false},
+		"a function":                         {holder{Make: func() {}}, true},
+		"a function in a map":                {&holder{ByName: map[string]*holder{"a": {}, "b": {Make: func() {}}}}, true},
+		"an iterator":                        {holder{Parts: []any{slices.Values([]string{"a"})}}, true},
+		"a shared map":                       {holder{Parts: []any{&sync.Map{}}}, true},
+		"a longer slice":                     {holder{Parts: []any{list[:1], list}}, true},
+		"a lock":                             {holder{Parts: []any{locked}}, true},
 	} {
 		got := HidesPart(c.value, func(pkg string) bool { return pkg == "strings" })
 		if got != c.want {

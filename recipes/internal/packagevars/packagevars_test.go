@@ -113,9 +113,11 @@ func TestGrowingVariablesOfMain(t *testing.T) {
 		"reset":               {"main", "port := 0", "port = 8000; port++", ""},
 		"of the build":        {"main", "", "port := 8000; port++", ""},
 		"of a helper":         {"main", "port := 0; sum := func() { port := 0; port++; use(port) }", "sum()", ""},
+		"behind a flag":       {"main", "port, done := 0, false", "if !done { done = true; port++ }", ""},
+		"beside a flag":       {"main", "port, ok := 0, false", "ok = find(); if ok { use() }; last++; use(last)", "last"},
 		"of another function": {"newRole", "port := 8000", "port++", ""},
 	} {
-		text := "package main\nfunc " + c.function + "() { " + c.before + "\napply(func(p *recipes.Play) error { " + c.build + "; p.On(port) }) }"
+		text := "package main; var last int\nfunc " + c.function + "() { " + c.before + "\napply(func(p *recipes.Play) error { " + c.build + "; p.On(port) }) }"
 		var got []string
 		for _, found := range Growing(map[string][]byte{"main.go": []byte(text)}, []Place{{"main.go", 3}}) {
 			got = append(got, found.Variable)

@@ -55,15 +55,15 @@ func isLibraryCall(n ast.Node, place ast.Expr, variable *types.Var) bool {
 }
 
 // growing returns the additions to the variables that only grow. It returns none if the recipe tests a variable that
-// it also changes, since that may make it add only once.
+// it also changes, since that may make it add only once. A variable of main only has that effect on others of main.
 func (u *uses) growing() map[*types.Var]token.Pos {
+	found := maps.Clone(u.additions)
 	for variable, tested := range u.tested {
 		_, grows := u.additions[variable]
 		if tested && (grows || u.altered[variable]) {
-			return nil
+			maps.DeleteFunc(found, func(v *types.Var, _ token.Pos) bool { return u.ofMain[v] || !u.ofMain[variable] })
 		}
 	}
-	found := maps.Clone(u.additions)
 	maps.DeleteFunc(found, func(v *types.Var, _ token.Pos) bool { return u.altered[v] || !u.read[v] })
 	return found
 }

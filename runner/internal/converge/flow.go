@@ -155,11 +155,7 @@ func (d *driver) Login(in inventory.Host) {
 	}
 }
 
-func (d *driver) Expire() {
-	d.host.fleet.expire()
-	d.host.fleet.local.sideEffects.outside.Store(true)
-}
-
+func (d *driver) Expire()        { d.host.fleet.expire() }
 func (d *driver) Reviewed() bool { return d.host.fleet.reviewed() }
 
 func (d *driver) TaskTimeout() time.Duration { return d.host.fleet.cfg.TaskTimeout }

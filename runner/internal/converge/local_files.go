@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 )
 
@@ -39,6 +40,11 @@ func (c LocalChange) MayWrite() bool { return localuse.MayWrite(innermost(c.task
 // Paths returns where to look for the files that have changed; see [localuse.Paths].
 func (c LocalChange) Paths() []string { return localuse.Paths(innermost(c.task)) }
 
+// Outputs returns the directory of its script, and the files that it is known to write.
+func (c LocalChange) Outputs() []string {
+	return append(localuse.Overwrites(c.task), localuse.DirectoryOf(c.task))
+}
+
 // LocalBranch is the work of a branch that has run after a [LocalChange], but was built before it.
 type LocalBranch struct {
 	Line  string
@@ -50,8 +56,6 @@ type localChanges struct {
 	count    atomic.Int64
 	byScript atomic.Bool // one of them has [LocalChange.Script]
 
-	sideEffects sideEffects
-
 	watched bool // see [Fleet.WatchLocalTasks]
 
 	readBoot sync.Once
@@ -59,8 +63,9 @@ type localChanges struct {
 
 	mu       sync.Mutex
 	inStage  []LocalChange
-	branches []*item     // taken in this stage
-	tasks    []LocalTask // of this stage, if they are watched
+	reads    []LocalChange // see [Fleet.TakeLocalReads]
+	branches []*item       // taken in this stage
+	tasks    []LocalTask   // of this stage, if they are watched
 
 	// Check mode: the names of such changes in earlier stages, or "".
 	planned, forOthers, scriptForOthers string
@@ -79,10 +84,7 @@ func (it *item) noteChangeOf(machine string) {
 	if machine != controlNode || it.silent() || it.endsUpdate() {
 		return
 	}
-	c := LocalChange{Host: it.owner.Name, Task: it.step.Title, Line: it.step.Caller.Short(), Script: true, step: it.step, task: it.task}
-	c.Auxiliary = program.IsAuxiliary(it.owner.inventory)
-	c.Delegated = it.step.Delegated
-	c.forOthers = it.step.On != nil || program.IsAuxiliary(it.host.inventory)
+	c := it.asLocalChange()
 	if it.task != nil && it.held == nil {
 		c.Task, c.Script = it.task.String(), it.runsScript()
 	}
@@ -92,6 +94,36 @@ func (it *item) noteChangeOf(machine string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.inStage = append(l.inStage, c)
+}
+
+func (it *item) asLocalChange() LocalChange {
+	c := LocalChange{Host: it.owner.Name, Task: it.step.Title, Line: it.step.Caller.Short(), Script: true, step: it.step, task: it.task}
+	c.Auxiliary = program.IsAuxiliary(it.owner.inventory)
+	c.Delegated = it.step.Delegated
+	c.forOthers = it.step.On != nil || program.IsAuxiliary(it.host.inventory)
+	return c
+}
+
+// noteLocalRead is called when the item is reported.
+func (it *item) noteLocalRead() {
+	read, isRead := innermost(it.task).(command.Read)
+	if !isRead || it.host.machine() != controlNode {
+		return
+	}
+	c := it.asLocalChange()
+	c.task = command.Run{Name: read.Name, Script: read.Script, Directory: read.Directory}
+	l := &it.host.fleet.local
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.reads = append(l.reads, c)
+}
+
+// TakeLocalReads returns the read-only scripts that the last stage has run on the control node, each as the change
+// that it is if it has written a file after all.
+func (f *Fleet) TakeLocalReads() []LocalChange {
+	reads := f.local.reads
+	f.local.reads = nil
+	return reads
 }
 
 // LocalChanges implements [program.LocalWatcher].

@@ -76,6 +76,7 @@ type builder struct {
 	access          fileAccess
 	buildsOnce      bool          // see [builder.observeWrites]
 	stageStarted    time.Time     // after the builds that precede it
+	changesEnded    time.Time     // of the last stage that has changed the control node; may be zero
 	uncompared      error         // why the running build was not compared after a write; see unbuildable.go
 	rewritten       stepid.Values // see [comparison.keepValues]
 
@@ -225,10 +226,6 @@ func (b *builder) afterStage(ctx context.Context, s *recipes.Stage) bool {
 	var err error
 	b.outdated, err = c.followLocalFiles(ctx)
 	b.dropReserve()
-	sideEffects := b.run.fleet.TakeSideEffects()
-	if err == nil && len(c.changes) == 0 {
-		err = c.checkSideEffects(ctx, sideEffects)
-	}
 	if err == nil {
 		c.stopAfterFailedMakers(ctx)
 		err = c.settersAfterStage(ctx)

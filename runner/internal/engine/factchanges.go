@@ -16,8 +16,9 @@ import (
 // factChange is the effect of new local files on the facts of later stages. Comparing steps can miss it, since a
 // recipe may add no step with the old answer or without one.
 type factChange struct {
-	outdated []program.UsedFact // their probes have changed, or other facts have taken their place
+	outdated []program.UsedFact // their probes have changed
 	added    []recipes.Need
+	replaces bool // the recipe no longer asks such a host for some other fact
 }
 
 func (f factChange) needsNewBuild() bool { return len(f.outdated)+len(f.added) > 0 }
@@ -42,7 +43,7 @@ func (c *comparison) factChangeIn(ctx context.Context, renewed, paused *sideBuil
 	for _, p := range c.confirmProbes(ctx, changed, func() (*recipes.Play, error) { return c.buildToCompare(c.facts) }) {
 		change.outdated = append(change.outdated, p.UsedFact)
 	}
-	change.outdated = append(change.outdated, c.replacedFacts(renewed.Play, change.added)...)
+	change.replaces = c.replacesFacts(renewed.Play, change.added)
 	return change
 }
 
@@ -67,34 +68,37 @@ func (c *comparison) addedFacts(play *recipes.Play) []recipes.Need {
 	})
 }
 
-// replacedFacts returns those of the later stages that a new build drops, on the hosts for which it adds others.
-func (c *comparison) replacedFacts(renewed *recipes.Play, added []recipes.Need) (replaced []program.UsedFact) {
+// replacesFacts reports whether a new build drops a fact of the later stages, on a host for which it adds another.
+func (c *comparison) replacesFacts(renewed *recipes.Play, added []recipes.Need) bool {
 	if len(added) == 0 {
-		return nil
+		return false
 	}
 	kept := probes{}
 	kept.noteGiven(renewed)
-	for _, f := range usedFacts(c.last) {
+	return slices.ContainsFunc(usedFacts(c.last), func(f program.UsedFact) bool {
 		hasOther := slices.ContainsFunc(added, func(n recipes.Need) bool { return n.Host.Name == f.Host })
-		if f.Before > c.at && hasOther && kept[keyOfFact(f)] == nil {
-			replaced = append(replaced, f)
-		}
-	}
-	return replaced
+		return f.Before > c.at && hasOther && kept[keyOfFact(f)] == nil
+	})
 }
 
-// reportFactChange is for a run that keeps its build. That fails at its end if a fact is out of date.
+// reportFactChange is for a run that keeps its build. That fails at its end if it has used an old fact.
 func (c *comparison) reportFactChange(change factChange) {
 	const hint = "ask for that fact after Play.Result for the task that makes the file"
 	stage := c.done[c.at].Name
-	switch {
-	case len(change.outdated) > 0:
+	if len(change.outdated) > 0 {
 		f := change.outdated[0]
-		err := fmt.Errorf("the fact %s of %s is out of date: stage %s has changed a local file that it depends on; run again, and %s", f.Name, f.Host, stage, hint)
+		err := fmt.Errorf("the fact %s of %s is out of date: stage %s has changed a local file that its probe depends on; run again, and %s", f.Name, f.Host, stage, hint)
 		c.errAtEnd = cmp.Or(c.errAtEnd, err)
-	case len(change.added) > 0:
-		n := change.added[0]
-		c.run.events.Warn(warning.LocalFile.Labelf("with the files that stage %s has made, the recipe asks for the fact %s of %s, which is left for the next run; %s",
-			stage, n.Name, n.Host.Name, hint))
+		return
 	}
+	if len(change.added) == 0 {
+		return
+	}
+	n := change.added[0]
+	problem := fmt.Sprintf("with the files that stage %s has made, the recipe asks for the fact %s of %s", stage, n.Name, n.Host.Name)
+	if change.replaces {
+		c.errAtEnd = cmp.Or(c.errAtEnd, fmt.Errorf("%s instead of one that the run has used; run again, and %s", problem, hint))
+		return
+	}
+	c.run.events.Warn(warning.LocalFile.Labelf("%s, which is left for the next run; %s", problem, hint))
 }

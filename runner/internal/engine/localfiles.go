@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -29,10 +30,15 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 		return false, nil
 	}
 	c.changes, c.branches = c.run.fleet.TakeLocalChanges()
+	reads := c.run.fleet.TakeLocalReads()
 	if c.run.fleet.Check() {
 		return false, nil
 	}
+	if len(c.changes) == 0 && c.haveWritten(reads) {
+		c.changes = reads
+	}
 	if len(c.changes) > 0 {
+		c.changesEnded = time.Now()
 		c.saved.NoteChange()
 	}
 	if c.uncompared != nil {

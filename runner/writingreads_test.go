@@ -1,0 +1,118 @@
+package runner_test
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// localReads are the ways to add a stage that runs a read on the control node.
+func localReads() map[string]func(*artifact, *recipes.Play, command.Read) {
+	return map[string]func(*artifact, *recipes.Play, command.Read){
+		"on ControlNode":    func(a *artifact, p *recipes.Play, read command.Read) { a.locally(p, "build", read) },
+		"on a managed host": func(_ *artifact, p *recipes.Play, read command.Read) { p.AddError(p.On("control", adding(read))) },
+		"delegated in After": func(a *artifact, p *recipes.Play, read command.Read) {
+			p.AddError(a.onWeb(p, func(h *recipes.Host) {
+				h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error {
+					h.Task(read).On(recipes.ControlNode(p.Inventory))
+					return nil
+				})
+			}))
+		},
+	}
+}
+
+func (a *artifact) buildingRead() command.Read {
+	return command.Read{Name: "build", Script: `sh -c "$BUILD"`, Directory: a.dir, Environment: map[string]string{"BUILD": "printf new >dist/app"}}
+}
+
+// expectNewContent allows a first run to fail after it has sent the file, since hrun may not know the order of its read.
+func (a *artifact) expectNewContent(r recipes.Recipe) {
+	a.t.Helper()
+	a.write("dist/app", "old")
+	_, err := a.client.Apply(a.t.Context(), r)
+	got := a.read("out/app")
+	if strings.Contains(fmt.Sprint(err), "cannot tell whether it needs the old content") {
+		_, err = a.client.Apply(a.t.Context(), r)
+	}
+	if err != nil || got != "new" {
+		a.t.Errorf("%T: the host has %q; error: %v", r, got, err)
+	}
+}
+
+func TestFileThatAReadWritesIsShipped(t *testing.T) {
+	for name, addStage := range localReads() {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+				addStage(a, p, a.buildingRead())
+				return p.On("web", adding(file.Content{Path: a.dir + "/out/app", Body: a.read("dist/app")}))
+			})
+			a.expectNewContent(a)
+		})
+	}
+}
+
+// pagePublisher reads a file whose path its source shows, and that its script does not.
+type pagePublisher struct{ Page, Live string }
+
+func (r pagePublisher) Build(p *recipes.Play) error {
+	p.AddError(p.On("control", adding(command.Read{Name: "build", Script: `printf new >"$PAGE"`, Environment: map[string]string{"PAGE": r.Page}})))
+	return p.On("web", adding(file.Content{Path: r.Live, Body: string(recipes.Must(os.ReadFile(r.Page)))}))
+}
+
+func TestFileThatAReadWritesIsFoundByItsPath(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		read := command.Read{Name: "build", Script: "printf new >" + sh.Word(a.dir+"/dist/app")}
+		a.locally(p, "build", read)
+		return p.On("web", adding(file.Content{Path: a.dir + "/out/app", Body: a.read("dist/app")}))
+	})
+	a.expectNewContent(a)
+	a.expectNewContent(pagePublisher{a.dir + "/dist/app", a.dir + "/out/app"})
+}
+
+func TestRunFailsIfAReadWritesAFileOfItsOwnStage(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		return a.onWeb(p, func(h *recipes.Host) {
+			h.Task(a.buildingRead()).On(recipes.ControlNode(p.Inventory))
+			h.Do(file.Content{Path: a.dir + "/out/app", Body: a.read("dist/app")})
+		})
+	})
+	a.write("dist/app", "old")
+	a.write("out/app", "old")
+	err := plainApply(a)
+	if !strings.Contains(fmt.Sprint(err), "is out of date") {
+		t.Errorf("error: %v", err)
+	}
+}
+
+// After a change, the value would count as one from a file, since it is new in every later build.
+func TestReadThatWritesNothingIsNoChange(t *testing.T) {
+	t.Parallel()
+	elsewhere := t.TempDir() + "/asked"
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		a.locally(p, "other", a.run("printf x >out/other"))
+		_, err := os.Stat(elsewhere)
+		return a.onWeb(p, func(h *recipes.Host) {
+			ask := command.Read{Name: "ask", Script: `touch "$ASKED"`, Directory: a.dir, Environment: map[string]string{"ASKED": elsewhere}}
+			h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error {
+				h.Task(ask).On(recipes.ControlNode(p.Inventory))
+				return nil
+			})
+			h.Do(command.Read{Name: "use", Script: sh.Cmd("true", a.read("dist/app"), fmt.Sprint(err))})
+		})
+	})
+	a.write("dist/app", "same")
+	result, err := a.client.Apply(t.Context(), a)
+	if err != nil || len(result.Warnings) > 0 {
+		t.Errorf("warnings: %q; error: %v", result.Warnings, err)
+	}
+}
