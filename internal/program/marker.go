@@ -208,11 +208,18 @@ func (m Marker) Plan(got string) (c tasks.Change, err error) {
 
 // WithoutRemoval returns the change for [Pending], but with a script that leaves the marker in place. That takes
 // away its timestamp first, so that the action does not satisfy it.
-func (m Marker) WithoutRemoval(c tasks.Change) tasks.Change {
+//
+// KeptFor is the origin of the earlier run's marker. This run may have removed that and written its own, so the
+// script puts back one of a rolling update. Otherwise the next run would not wait for that update.
+func (m Marker) WithoutRemoval(c tasks.Change, keptFor Origin) tasks.Change {
 	file := sh.Word(m.File())
+	var rest sh.Script = "cat"
+	if keptFor.Rolling {
+		rest = `while IFS= read -r note; do printf '%s\n' "$note" || exit; done && printf %s ` + sh.Word(keptFor.line())
+	}
 	untime := sh.Subshell(`cd "$hrun_state"/owed && umask 077 || exit
 { read -r boot </proc/sys/kernel/random/boot_id || boot=-; } 2>/dev/null
-{ read -r _; echo "$boot -" && cat; } <` + file + ` >.new && mv -f .new ` + file)
+{ read -r _; echo "$boot -" && ` + rest + `; } <` + file + ` >.new && mv -f .new ` + file)
 	step := c.Steps[0]
 	step.Want = "still owed"
 	step.Do = errexit.Sequence(untime, sh.Subshell(m.Action.Do()))

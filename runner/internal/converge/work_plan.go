@@ -78,7 +78,8 @@ func (it *item) planFrom(output string) (p plan) {
 		return p
 	}
 	if output == program.Pending && it.keepsMarker() {
-		p.change = it.marker().WithoutRemoval(p.change)
+		m := it.marker()
+		p.change = m.WithoutRemoval(p.change, it.host.handlers.origins[m.Name])
 	}
 	if err := p.change.Validate(); err != nil {
 		p.err = fmt.Errorf("the task returned an invalid plan: %w", err)
