@@ -116,7 +116,7 @@ func TestRunFailsIfAManagedHostChangesTheProbeOfAFact(t *testing.T) {
 }
 
 func TestNewFactAfterTheLastStageOfAManagedHost(t *testing.T) {
-	for old, want := range map[string]string{"old": "asks for the fact new of web instead of one", "": "asks for the fact new of web, which is left for the next run"} {
+	for old, want := range map[string]string{"old": "asks for the fact new of web, so its later stages may be out of date", "": "asks for the fact new of web, which is left for the next run"} {
 		t.Run("after "+old, func(t *testing.T) {
 			t.Parallel()
 			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
@@ -306,18 +306,29 @@ func TestFactWhoseProbeVariesIsReadAgainAfterAChange(t *testing.T) {
 	}
 }
 
-func TestRecipeThatCountsFailsOnlyForAnotherFileInAProbe(t *testing.T) {
-	for inProbe, want := range map[string]string{"app": "the fact text of web is out of date", "count": "<nil>"} {
-		t.Run(inProbe, func(t *testing.T) {
+func TestRecipeThatCountsFailsOnlyForAnotherFileInAFact(t *testing.T) {
+	for use, want := range map[string]string{
+		"the file in the probe": "the fact text of web is out of date", "the count in the probe": "<nil>",
+		"the file in the name": "asks for the fact a43b of web", "the count in the name": "<nil>",
+	} {
+		t.Run(use, func(t *testing.T) {
 			t.Parallel()
 			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
 				count := func() string { return fmt.Sprint(recipes.Must(strconv.Atoi(a.read("dist/count"))) + 1) }
 				a.onControlNode(p, "build", func(h *recipes.Host) {
-					h.Do(file.Content{Path: a.dir + "/dist/count", Body: count()}, a.run("printf new >dist/app"))
+					h.Do(file.Content{Path: a.dir + "/dist/count", Body: count()})
+					h.Do(a.run("printf a43b >dist/app"))
 				})
 				return a.onWeb(p, func(h *recipes.Host) {
-					values := map[string]string{"app": a.read("dist/app"), "count": count()}
-					h.Fact("text", sh.Cmd("printf", values[inProbe]))
+					value := count()
+					if strings.HasPrefix(use, "the file") {
+						value = a.read("dist/app")
+					}
+					if strings.HasSuffix(use, "name") {
+						h.Fact(value, "true")
+					} else {
+						h.Fact("text", sh.Cmd("printf", value))
+					}
 					h.Do(command.Read{Name: "use", Script: "true"})
 				})
 			})

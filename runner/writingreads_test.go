@@ -78,6 +78,16 @@ func TestFileThatAReadWritesIsFoundByItsPath(t *testing.T) {
 	a.expectNewContent(pagePublisher{a.dir + "/dist/app", a.dir + "/out/app"})
 }
 
+func TestFileThatAReadCopiesWithItsTimeIsShipped(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		a.locally(p, "build", command.Read{Name: "copy", Script: "cp -p dist/built dist/app", Directory: a.dir})
+		return p.On("web", adding(file.Content{Path: a.dir + "/out/app", Body: a.read("dist/app")}))
+	})
+	a.write("dist/built", "new")
+	a.expectNewContent(a)
+}
+
 func TestRunFailsIfAReadWritesAFileOfItsOwnStage(t *testing.T) {
 	t.Parallel()
 	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {

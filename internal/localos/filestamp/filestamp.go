@@ -65,9 +65,12 @@ func (s status) isRecent() bool { return time.Since(time.Unix(s.changed.Unix()))
 
 // ChangedSince reports whether a file or its attributes have changed since about some time. It can miss that on
 // a file system with coarse times, or with a clock of its own.
-func ChangedSince(path string, since time.Time) bool {
+func ChangedSince(path string, since time.Time) bool { return ChangedAfter(path, since.Add(-MaxLag)) }
+
+// ChangedAfter is like [ChangedSince], but exact for a time from [Now].
+func ChangedAfter(path string, t time.Time) bool {
 	s := statusOf(path)
-	return time.Unix(s.changed.Unix()).After(since.Add(-MaxLag))
+	return time.Unix(s.changed.Unix()).After(t)
 }
 
 func statusOf(path string) status {

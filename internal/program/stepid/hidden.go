@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/secret"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 // HidesPart reports whether a value has a function or a struct with a lock, and so has more than its [Content].
@@ -70,7 +71,8 @@ func (s *hiddenSearch) hasNoContent(t reflect.Type) bool {
 	case "context", "database/sql", "log/slog", "net", "net/http", "os", "sync", "sync/atomic", "testing":
 		return true
 	}
-	return strings.HasSuffix(t.Name(), "Logger") && t.PkgPath() != s.own
+	isTask := reflect.PointerTo(t).Implements(reflect.TypeFor[tasks.Task]())
+	return strings.HasSuffix(t.Name(), "Logger") && t.PkgPath() != s.own && !isTask
 }
 
 func (s *hiddenSearch) findsInFields(v reflect.Value) bool {

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
@@ -91,6 +92,23 @@ func (w Words) DropCounted(counted map[string]bool) {
 			}
 		}
 	}
+}
+
+// DropRecounted is like DropCounted, but keeps a word unless old has it with other digits. A digest may contain
+// any small number.
+func (w Words) DropRecounted(old Words, counted map[string]bool) {
+	hadLetters := map[string]bool{}
+	for word := range old {
+		hadLetters[withoutDigits(word.text)] = true
+	}
+	isCounted := func(part string) bool { return counted[part] }
+	maps.DeleteFunc(w, func(word datum, _ int) bool {
+		return hadLetters[withoutDigits(word.text)] && slices.ContainsFunc(lettersOrDigits().FindAllString(word.text, -1), isCounted)
+	})
+}
+
+func withoutDigits(text string) string {
+	return strings.Join(strings.FieldsFunc(text, unicode.IsDigit), "")
 }
 
 // KeepEqual removes those that other has more or less often.

@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -105,13 +106,16 @@ func (it *item) asLocalChange() LocalChange {
 }
 
 // noteLocalRead is called when the item is reported.
-func (it *item) noteLocalRead() {
+func (it *item) noteLocalRead(r report.Result) {
 	read, isRead := innermost(it.task).(command.Read)
-	if !isRead || it.host.machine() != controlNode {
+	if !isRead || r == report.Skipped || it.host.machine() != controlNode {
 		return
 	}
 	c := it.asLocalChange()
 	c.task = command.Run{Name: read.Name, Script: read.Script, Directory: read.Directory}
+	if !c.MayWrite() {
+		return
+	}
 	l := &it.host.fleet.local
 	l.mu.Lock()
 	defer l.mu.Unlock()

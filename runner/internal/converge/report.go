@@ -108,7 +108,7 @@ func (p plan) report(r report.Result) {
 		return
 	}
 	it.noteLocalTask(r)
-	it.noteLocalRead()
+	it.noteLocalRead(r)
 	if p.change.Warning != "" && !it.step.Hidden {
 		h.events.WarnOf(it.owner.Name, p.change.Warning)
 	}

@@ -76,7 +76,7 @@ type builder struct {
 	access          fileAccess
 	buildsOnce      bool          // see [builder.observeWrites]
 	stageStarted    time.Time     // after the builds that precede it
-	changesEnded    time.Time     // of the last stage that has changed the control node; may be zero
+	unwrittenAt     time.Time     // see [builder.watchWrites]; may be zero
 	uncompared      error         // why the running build was not compared after a write; see unbuildable.go
 	rewritten       stepid.Values // see [comparison.keepValues]
 
@@ -193,6 +193,7 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 	if b.changesLocalFiles(play) {
 		b.writeBacks.watch(play, len(b.done))
 		b.watchReads(play)
+		b.watchWrites()
 	}
 	now, b.done = play.Stages[len(b.done):end], play.Stages[:end]
 	if len(now) > 0 {

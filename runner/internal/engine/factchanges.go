@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
-	"strings"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -54,7 +52,8 @@ func (c *comparison) uncountedProbes(play *recipes.Play) []changedProbe {
 		return changed
 	}
 	for i, p := range changed {
-		p.newWords.DropCounted(c.late.counted)
+		answered := c.probes[keyOfFact(p.UsedFact)].script
+		p.newWords.DropRecounted(wordsOfText(answered, c.recentClock()), c.late.counted)
 		changed[i].onlyWords = true
 	}
 	return slices.DeleteFunc(changed, changedProbe.isExplained)
@@ -62,9 +61,20 @@ func (c *comparison) uncountedProbes(play *recipes.Play) []changedProbe {
 
 // addedFacts returns those that a new build lacks for the later stages, unless they are named after a count.
 func (c *comparison) addedFacts(play *recipes.Play) []recipes.Need {
-	counted := slices.Collect(maps.Keys(c.late.counted))
-	return slices.DeleteFunc(c.obtainable(play), func(n recipes.Need) bool {
-		return n.Before <= c.at || slices.ContainsFunc(counted, func(word string) bool { return strings.Contains(n.Name, word) })
+	return slices.DeleteFunc(c.obtainable(play), func(n recipes.Need) bool { return n.Before <= c.at || c.isNamedAfterCount(n) })
+}
+
+// isNamedAfterCount reports whether the running build has a fact whose name differs only by a count.
+func (c *comparison) isNamedAfterCount(n recipes.Need) bool {
+	if len(c.late.counted) == 0 {
+		return false
+	}
+	clock := c.recentClock()
+	return slices.ContainsFunc(usedFacts(c.last), func(f program.UsedFact) bool {
+		words, old := wordsOfText(n.Name, clock), wordsOfText(f.Name, clock)
+		words.DropOld(old)
+		words.DropRecounted(old, c.late.counted)
+		return f.Host == n.Host.Name && len(words) == 0
 	})
 }
 
@@ -97,7 +107,7 @@ func (c *comparison) reportFactChange(change factChange) {
 	n := change.added[0]
 	problem := fmt.Sprintf("with the files that stage %s has made, the recipe asks for the fact %s of %s", stage, n.Name, n.Host.Name)
 	if change.replaces {
-		c.errAtEnd = cmp.Or(c.errAtEnd, fmt.Errorf("%s instead of one that the run has used; run again, and %s", problem, hint))
+		c.errAtEnd = cmp.Or(c.errAtEnd, fmt.Errorf("%s, so its later stages may be out of date; run again, and %s", problem, hint))
 		return
 	}
 	c.run.events.Warn(warning.LocalFile.Labelf("%s, which is left for the next run; %s", problem, hint))

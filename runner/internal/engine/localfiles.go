@@ -9,7 +9,6 @@ import (
 	"io/fs"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -38,7 +37,7 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 		c.changes = reads
 	}
 	if len(c.changes) > 0 {
-		c.changesEnded = time.Now()
+		c.watchWrites()
 		c.saved.NoteChange()
 	}
 	if c.uncompared != nil {

@@ -61,8 +61,8 @@ func (b *builder) recentClock() stepid.Clock {
 	return stepid.NewClock(b.run.started, time.Now().Add(time.Minute))
 }
 
-func wordsOfProbe(probe sh.Script, clock stepid.Clock) stepid.Words {
-	return stepid.WordsOf([]stepid.Step{{Content: stepid.Of(probe)}}, clock)
+func wordsOfText[T ~string](text T, clock stepid.Clock) stepid.Words {
+	return stepid.WordsOf([]stepid.Step{{Content: stepid.Of(text)}}, clock)
 }
 
 // changedProbes returns the facts that a build first uses after a number of stages, and with a different probe.
@@ -77,8 +77,8 @@ func (b *builder) changedProbes(play *recipes.Play, stages int) (changed []chang
 		if clock.Explains(string(answered.script), string(f.Probe)) {
 			continue
 		}
-		words := wordsOfProbe(f.Probe, clock)
-		words.DropOld(wordsOfProbe(answered.script, clock))
+		words := wordsOfText(f.Probe, clock)
+		words.DropOld(wordsOfText(answered.script, clock))
 		changed = append(changed, changedProbe{UsedFact: f, newWords: words, onlyWords: answered.varies})
 	}
 	return slices.DeleteFunc(changed, changedProbe.isExplained)
@@ -102,7 +102,7 @@ func (b *builder) confirmProbes(ctx context.Context, changed []changedProbe, bui
 			if now[key] != nil && now[key].script != p.Probe {
 				b.probes[key].varies = true
 				changed[i].onlyWords = true
-				p.newWords.KeepEqual(wordsOfProbe(now[key].script, clock))
+				p.newWords.KeepEqual(wordsOfText(now[key].script, clock))
 			}
 		}
 		changed = slices.DeleteFunc(changed, changedProbe.isExplained)
