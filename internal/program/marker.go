@@ -209,8 +209,8 @@ func (m Marker) Plan(got string) (c tasks.Change, err error) {
 // WithoutRemoval returns the change for [Pending], but with a script that leaves the marker in place. That takes
 // away its timestamp first, so that the action does not satisfy it.
 //
-// KeptFor is the origin of the earlier run's marker. This run may have removed that and written its own, so the
-// script puts back one of a rolling update. Otherwise the next run would not wait for that update.
+// KeptFor is the origin of the marker that an earlier run has left. This run may have replaced that marker with its
+// own. So if the origin is a rolling update, the script restores it, or the next run would not wait for the update.
 func (m Marker) WithoutRemoval(c tasks.Change, keptFor Origin) tasks.Change {
 	file := sh.Word(m.File())
 	var rest sh.Script = "cat"

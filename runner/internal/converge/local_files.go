@@ -122,8 +122,8 @@ func (it *item) noteLocalRead(r report.Result) {
 	l.reads = append(l.reads, c)
 }
 
-// TakeLocalReads returns the read-only scripts that the last stage has run on the control node, each as the change
-// that it is if it has written a file after all.
+// TakeLocalReads returns the read-only scripts that the last stage has run on the control node. They have the form
+// of changes, since the engine treats them as such if a file has been written.
 func (f *Fleet) TakeLocalReads() []LocalChange {
 	reads := f.local.reads
 	f.local.reads = nil

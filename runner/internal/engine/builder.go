@@ -76,7 +76,7 @@ type builder struct {
 	access          fileAccess
 	buildsOnce      bool          // see [builder.observeWrites]
 	stageStarted    time.Time     // after the builds that precede it
-	unwrittenAt     time.Time     // see [builder.watchWrites]; may be zero
+	watchedSince    time.Time     // see [builder.watchWrites]; may be zero
 	uncompared      error         // why the running build was not compared after a write; see unbuildable.go
 	rewritten       stepid.Values // see [comparison.keepValues]
 
