@@ -283,9 +283,9 @@ func (b *builtSteps) checkVarying(w *walker, s *program.Step) error {
 		return all
 	}
 	wordsIn := func(l stepList) stepid.Words { return stepid.WordsOf(stepsIn(l), clock) }
-	gained := wordsIn(b.latest)
-	gained.DropOld(wordsIn(b.stepList))
-	gained.DropCounted(b.role.counts)
+	gained, old := wordsIn(b.latest), wordsIn(b.stepList)
+	gained.DropOld(old)
+	gained.DropCounted(old, b.role.counts)
 	if len(gained) > 0 && !b.readsFile() {
 		gained.DropOld(wordsIn(b.replaySpare()))
 	}

@@ -69,8 +69,8 @@ func (c Comparison) likelyCounter(suspects []Line) *Difference {
 	return found
 }
 
-// continues reports whether two sets of numbers are the halves of one series with equal steps. Any two numbers are,
-// so those have to rise, by a step that people count in.
+// continues reports whether two sets of numbers are the halves of one series with equal steps. That is true of any
+// two single numbers, so a single one has to rise by 1, 10, 100 or 1,000.
 func continues(old, now []int) bool {
 	old, now = distinct(old), distinct(now)
 	if len(old) == 0 || len(old) != len(now) {

@@ -83,28 +83,21 @@ func (w Words) DropOld(old Words) {
 	maps.DeleteFunc(w, func(word datum, n int) bool { return n <= old[word] })
 }
 
-// DropCounted removes those with a part from [Values.NewWords].
-func (w Words) DropCounted(counted map[string]bool) {
+// DropCounted removes those with a part from [Values.NewWords]. A digest may contain any small number, so one
+// inside a word only counts if old has the same word with other digits.
+func (w Words) DropCounted(old Words, counted map[string]bool) {
+	hadLetters := map[string]bool{"": true}
+	for word := range old {
+		hadLetters[withoutDigits(word.text)] = true
+	}
 	for word := range w {
 		for _, part := range lettersOrDigits().FindAllString(word.text, -1) {
-			if counted[part] {
+			isNumber := withoutDigits(part) == ""
+			if counted[part] && (!isNumber || hadLetters[withoutDigits(word.text)]) {
 				delete(w, word)
 			}
 		}
 	}
-}
-
-// DropRecounted is like DropCounted, but keeps a word unless old has it with other digits. A digest may contain
-// any small number.
-func (w Words) DropRecounted(old Words, counted map[string]bool) {
-	hadLetters := map[string]bool{}
-	for word := range old {
-		hadLetters[withoutDigits(word.text)] = true
-	}
-	isCounted := func(part string) bool { return counted[part] }
-	maps.DeleteFunc(w, func(word datum, _ int) bool {
-		return hadLetters[withoutDigits(word.text)] && slices.ContainsFunc(lettersOrDigits().FindAllString(word.text, -1), isCounted)
-	})
 }
 
 func withoutDigits(text string) string {

@@ -52,6 +52,20 @@ func TestDigestWithTheDigitsOfATimeIsOneItem(t *testing.T) {
 	}
 }
 
+func TestDropCounted(t *testing.T) {
+	noon := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
+	wordsOf := func(text string) Words { return WordsOf([]Step{{Content: Of(text)}}, NewClock(noon, noon)) }
+	old := wordsOf("v41 blue cd7ef")
+	for text, isLeft := range map[string]bool{"v42 blue cd7ef": false, "v41 green cd7ef": false, "v41 blue ab42f": true, "v43 blue cd7ef": true} {
+		words := wordsOf(text)
+		words.DropOld(old)
+		words.DropCounted(old, map[string]bool{"42": true, "green": true})
+		if (len(words) > 0) != isLeft {
+			t.Errorf("%s: the words left are %v", text, words)
+		}
+	}
+}
+
 func TestOnlyReordered(t *testing.T) {
 	for text, want := range map[string]bool{"b=2a=1": true, "a=1b=3": false} {
 		got := OnlyReordered([]Step{{Content: Of("a=1b=2")}}, []Step{{Content: Of(text)}})

@@ -53,7 +53,7 @@ func (c *comparison) uncountedProbes(play *recipes.Play) []changedProbe {
 	}
 	for i, p := range changed {
 		answered := c.probes[keyOfFact(p.UsedFact)].script
-		p.newWords.DropRecounted(wordsOfText(answered, c.recentClock()), c.late.counted)
+		p.newWords.DropCounted(wordsOfText(answered, c.recentClock()), c.late.counted)
 		changed[i].onlyWords = true
 	}
 	return slices.DeleteFunc(changed, changedProbe.isExplained)
@@ -73,7 +73,7 @@ func (c *comparison) isNamedAfterCount(n recipes.Need) bool {
 	return slices.ContainsFunc(usedFacts(c.last), func(f program.UsedFact) bool {
 		words, old := wordsOfText(n.Name, clock), wordsOfText(f.Name, clock)
 		words.DropOld(old)
-		words.DropRecounted(old, c.late.counted)
+		words.DropCounted(old, c.late.counted)
 		return f.Host == n.Host.Name && len(words) == 0
 	})
 }

@@ -39,7 +39,7 @@ func (c *comparison) outdatedAmong(ctx context.Context, v varyingWork) stepid.Va
 	words := wordsOf(now)
 	words.DropOld(wordsOf(ran))
 	words.DropOld(wordsOf(v.spare))
-	words.DropCounted(c.late.counted)
+	words.DropCounted(wordsOf(ran), c.late.counted)
 	before, after := bySite(ran), bySite(now)
 	varying := slices.DeleteFunc(words.Lines(v.values).OnLines(ran), func(s stepid.Step) bool {
 		at := site{s.Host, s.Line}
