@@ -1,8 +1,10 @@
 package recipes
 
 import (
+	"strconv"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
 
@@ -75,7 +77,11 @@ func (p *Play) recognize(stages []hostOutline) {
 	var named []*options
 	var ran []stepid.Print
 	foreign := false // it is built with the parameters of other hosts, so its tasks may differ from those that ran
+	hasGap := program.OutlineOf(p.Context()).Gap.Len() > 0
 	for _, o := range stages {
+		if hasGap && o.host.stage > p.past.Stages { // its steps are new, but may look like those in the gap
+			continue
+		}
 		steps = append(steps, o.steps)
 		named = append(named, o.named...)
 		ran = p.past.Prints[o.host.Name]
@@ -105,6 +111,18 @@ func (p *Play) recognize(stages []hostOutline) {
 		}
 		o.mistaken = o.mistaken || o.used && name != o.name
 		o.name = name
+	}
+}
+
+// addGap follows each result that the build gets; see [program.Gap].
+func (p *Play) addGap(host, result string) {
+	last := p.past.LastResult
+	if host != last.Host || result != last.Name || len(p.Stages) >= last.Before || p.aside != nil {
+		return
+	}
+	program.OutlineOf(p.Context()).Gap = program.Gap{From: len(p.Stages), To: last.Before}
+	for len(p.Stages) < last.Before {
+		p.Stages = append(p.Stages, &Stage{Name: "gap " + strconv.Itoa(len(p.Stages)), play: p})
 	}
 }
 

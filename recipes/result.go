@@ -178,6 +178,7 @@ func (p *Play) Result(s Step) (r Result, known bool) {
 			return Result{}, false
 		}
 		p.noteResult(step, fact)
+		p.addGap(h.Name, step.options.name)
 		p.gaveResult = true
 		if fact == program.FilteredOut && h.play != p && !p.Filtered() {
 			p.Warn("%s", warning.UnselectedResult.Labelf("%s: the recipe gets an empty result for %s, since %s has other parameters, and no task of its own clearly corresponds to that; "+

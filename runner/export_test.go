@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/hrun-dev/hrun/recipes"
@@ -16,8 +17,10 @@ func (o *Options) GiveUpUploadsAfter(limit time.Duration) { o.timing.UploadStall
 // GiveUpOnScriptsAfter sets how long to wait for a script that cannot be killed.
 func (o *Options) GiveUpOnScriptsAfter(limit time.Duration) { o.timing.KillWait = limit }
 
-// RebuildFor sets how long a recipe may be built again and again.
-func (o *Options) RebuildFor(limit time.Duration) { o.timing.Rebuilds = limit }
+// RebuildFor sets how long a recipe may be built again and again, unless that is set.
+func (o *Options) RebuildFor(limit time.Duration) {
+	o.timing.Rebuilds = cmp.Or(o.timing.Rebuilds, limit)
+}
 
 // RollbackDigests returns the digests of a play's rollbacks, by ID and title.
 func RollbackDigests(play *recipes.Play) map[string]string {

@@ -58,6 +58,8 @@ type Outline struct {
 
 	Access fileaccess.Kind // as observed in earlier builds; it counts for ListsFiles and ListsDirectories
 
+	Gap Gap
+
 	Timeline Timeline
 	Callers  map[Caller]bool // that have added a stage, or a Go role's task in YAML
 
@@ -152,10 +154,25 @@ type Past struct {
 
 	ByPosition bool // the steps keep their positions as names, and the engine checks that none has moved
 
+	LastResult AskedResult // if set, the build may have a [Gap] there
+
 	// The build is to wait after the stage with that [stepid.Step.StageNumber], for the next tick of the clock.
 	PauseAfter int
 	Tick       time.Duration
 }
+
+// AskedResult is a result that a build has waited for.
+type AskedResult struct {
+	Host, Name string
+	Before     int // the number of stages that the build had added by then
+}
+
+// Gap is a range of empty stages. A build adds them if it gets [Past.LastResult] after fewer stages than have run by
+// then, as in a loop over a map that it visits in another order. The zero value is no gap.
+type Gap struct{ From, To int }
+
+// Len returns the number of stages.
+func (g Gap) Len() int { return g.To - g.From }
 
 // The place of a [Past] among the facts. No host has an empty name.
 const (

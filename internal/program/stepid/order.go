@@ -55,10 +55,7 @@ func Arrange[T any](o *Order, scope string, ids []string, list []T) (moved bool)
 	items := make([]string, len(ids))
 	byItem := map[string][]T{}
 	for i, id := range ids {
-		items[i] = Sum(scope, id)
-		if o.seal != nil {
-			items[i] = o.seal(items[i])[:sealedLength]
-		}
+		items[i] = o.item(scope, id)
 		byItem[items[i]] = append(byItem[items[i]], list[i])
 	}
 	first := o.first(items)
@@ -69,15 +66,40 @@ func Arrange[T any](o *Order, scope string, ids []string, list []T) (moved bool)
 	return !slices.Equal(first, items)
 }
 
+// IsFirstChoice reports whether a step is the one that was first given for a scope, apart from times and random values.
+// It stores the scope and the step as lists of one item.
+func (o *Order) IsFirstChoice(scope string, s Step) bool {
+	asked := []string{o.item(scope, "choice")}
+	chosen := []string{o.item(scope, Sum(s.Host, s.Stage, s.shape().Sum()))}
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.lists[SumOfSet(asked)] == nil {
+		o.add(asked)
+		o.add(chosen)
+	}
+	return o.lists[SumOfSet(chosen)] != nil
+}
+
+func (o *Order) item(scope, id string) string {
+	if o.seal == nil {
+		return Sum(scope, id)
+	}
+	return o.seal(Sum(scope, id))[:sealedLength]
+}
+
 func (o *Order) first(items []string) []string {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	sum := SumOfSet(items)
+	if o.lists[sum] == nil {
+		o.add(items)
+	}
+	return o.lists[sum]
+}
+
+func (o *Order) add(items []string) {
 	if o.lists == nil {
 		o.lists = map[string][]string{}
 	}
-	sum := SumOfSet(items)
-	if o.lists[sum] == nil {
-		o.lists[sum] = items
-	}
-	return o.lists[sum]
+	o.lists[SumOfSet(items)] = items
 }

@@ -113,7 +113,9 @@ func tiesOf(steps []Step) map[[2]string][]string {
 // Loop watches the builds of a recipe that asks for a result in each turn of a loop. A build shows only the
 // first turns, so an item of a map looks like a random value, until it is seen again.
 type Loop struct {
-	seen map[use]bool
+	seen   map[use]bool
+	builds int
+	novel  int // the builds that have had a new value
 }
 
 // Add takes all steps of a build.
@@ -121,7 +123,22 @@ func (l *Loop) Add(steps []Step) {
 	if l.seen == nil {
 		l.seen = map[use]bool{}
 	}
+	known := len(l.seen)
 	maps.Copy(l.seen, usesOf(timelessSteps(steps)))
+	l.builds++
+	if len(l.seen) > known {
+		l.novel++
+	}
+}
+
+// Varies reports whether the builds have had different values.
+func (l *Loop) Varies() bool { return l.novel > 1 }
+
+// WouldHaveRepeated reports whether the builds are enough to take a value that none has had for a random one. While
+// they repeat each other's values, that takes ten builds for each item that a map may have.
+func (l *Loop) WouldHaveRepeated() bool {
+	const enough = 100
+	return l.novel >= enough || l.builds >= max(enough, 10*l.novel)
 }
 
 // Lost reports whether the lines that the rest has too have lost a value, and whether some build has had it.

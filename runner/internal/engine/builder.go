@@ -46,6 +46,12 @@ type builder struct {
 	past       past
 	told       program.Past // what builds know of it
 
+	// See gaps.go.
+	lastResult program.AskedResult
+	hadGap     bool
+
+	unplanned map[string]bool // see [builder.asPlanned]
+
 	answers   map[any]any // see [program.Outline.Answers]
 	setters   setters
 	collected collected
@@ -93,6 +99,7 @@ func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *build
 	b.writeBacks.found = map[string]localWrite{}
 	b.restores = newRestores()
 	b.probes = probes{}
+	b.unplanned = map[string]bool{}
 	if e := r.engine; e.Premises != nil && !e.Check {
 		b.probes.noteAsked(e.Premises.Needs())
 	}
@@ -255,6 +262,7 @@ func (b *builder) advance(ctx context.Context) bool {
 	b.usesResults = b.usesResults || len(b.results) > 0
 	if len(b.results) > 0 || more && program.OutlineOf(b.last.Context()).Hides() { // one After may set a variable for another
 		b.learnResults()
+		b.noteLastResult()
 	}
 	if more && !b.outdated && b.last != nil && !awaitsFile(b.last) { // the recipe has asked for the next build, which reads all files again
 		b.early.compared = nil

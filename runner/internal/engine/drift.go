@@ -25,13 +25,14 @@ func (b *builder) continuation(ctx context.Context) (*recipes.Play, error) {
 	b.notePast()
 	b.spare = nil
 	if len(b.past) == 0 {
-		play, err := b.build(b.facts)
+		build := func() (*recipes.Play, error) { return b.build(b.facts) }
+		play, err := b.asPlanned(ctx, build)
 		b.noteFirstWithInput(play)
 		if err != nil || !b.needsSpare(play) {
 			return play, err
 		}
 		b.spare = play
-		return b.build(b.facts)
+		return b.asPlanned(ctx, build)
 	}
 	s := search{builder: b}
 	first, err := s.find(ctx)

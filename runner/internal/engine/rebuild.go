@@ -2,25 +2,15 @@ package engine
 
 import (
 	"cmp"
-	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
-	"time"
+	"sync"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/recipes"
-)
-
-// A recipe that asks for a result inside a loop over a map may begin with an item whose stage has not run.
-// Another build begins elsewhere, so it is built again, within these limits.
-const (
-	maxRebuilds    = 500
-	maxRebuildTime = 10 * time.Second
-	randomAfter    = 100 // builds without a value, after which it is not taken for an item of a map
 )
 
 const steadyHint = "Build runs several times, and must give the same work: pass a time or a random value as a parameter, and sort the keys of a map"
@@ -29,13 +19,32 @@ const steadyHint = "Build runs several times, and must give the same work: pass 
 type past []pastStage
 
 type pastStage struct {
+	stage *recipes.Stage
 	name  string
 	steps []stepid.Step
+	sum   func() string // of the name and the steps, without times
+}
+
+func newPastStage(s *recipes.Stage, steps []stepid.Step) pastStage {
+	return pastStage{s, s.Name, steps, sync.OnceValue(func() string {
+		sums := []string{s.Name}
+		for _, step := range steps {
+			sums = append(sums, step.Host+step.Timeless().Sum())
+		}
+		return stepid.SumOfSet(sums)
+	})}
 }
 
 func stagesOf(play *recipes.Play, from, to int) (all past) {
 	for i := from; i < to; i++ {
-		all = append(all, pastStage{play.Stages[i].Name, stepsOf(play, i)})
+		all = append(all, newPastStage(play.Stages[i], stepsOf(play, i)))
+	}
+	return all
+}
+
+func (p past) sums() (all []string) {
+	for _, s := range p {
+		all = append(all, s.sum())
 	}
 	return all
 }
@@ -80,14 +89,6 @@ func madeBy(steps []stepid.Step, answers map[any]any) (all []stepid.Step) {
 	return all
 }
 
-func (s pastStage) sum() string {
-	sums := []string{s.name}
-	for _, step := range s.steps {
-		sums = append(sums, step.Host+step.Timeless().Sum())
-	}
-	return stepid.SumOfSet(sums)
-}
-
 // notePast tells the next builds which steps have run.
 func (b *builder) notePast() {
 	if len(b.past) >= len(b.done) {
@@ -107,6 +108,7 @@ type rebuilt struct {
 	play        *recipes.Play
 	start, rest past          // as many stages as have run, and the others
 	then, now   []stepid.Step // that have run, and those of start; nil if there is no rest
+	filled      bool          // it has had a gap; see gaps.go
 }
 
 func (b *builder) rebuild() (r rebuilt, err error) {
@@ -115,6 +117,7 @@ func (b *builder) rebuild() (r rebuilt, err error) {
 	if err != nil {
 		return rebuilt{}, err
 	}
+	r.filled = b.fillGap(r.play)
 	stages := stagesOf(r.play, 0, len(r.play.Stages))
 	n := min(len(b.past), len(stages))
 	r.start, r.rest = stages[:n], stages[n:]
@@ -147,66 +150,6 @@ func (b *builder) skippedLines(rest past) map[string]bool {
 		lines[fn.Line] = (others || !seen) && (needless || doubles)
 	}
 	return lines
-}
-
-// search looks for builds in which each step that has run gets its own result.
-type search struct {
-	*builder
-	loop   stepid.Loop
-	misses int // the builds that loop has seen
-}
-
-// find tries two ways in turn. Steps are known by their content, in any order; or by their positions, with any content.
-func (s *search) find(ctx context.Context) (rebuilt, error) {
-	var mismatch, failure error
-	limit := cmp.Or(s.run.engine.Timing.Rebuilds, maxRebuildTime)
-	end := time.Now().Add(limit)
-	for n := 0; n < 2*maxRebuilds && (n < 2 || time.Now().Before(end)) && ctx.Err() == nil; n++ {
-		r, err := s.rebuild()
-		if err != nil && !s.told.ByPosition {
-			return r, err
-		}
-		failure = cmp.Or(failure, err) // it may come from the result of another step
-		if err == nil {
-			err = s.check(r)
-			if err == nil {
-				return r, cmp.Or(s.past.checkAdded(r.start), s.past.checkOptions(r.start))
-			}
-			s.loop.Add(slices.Concat(r.start, r.rest).steps())
-			s.misses++
-		}
-		if err == errUndecided {
-			end = time.Now().Add(limit)
-			continue
-		}
-		mismatch = cmp.Or(mismatch, err)
-		s.told.ByPosition = !s.told.ByPosition
-	}
-	return rebuilt{}, cmp.Or(ctx.Err(), errors.Join(failure, mismatch))
-}
-
-var errUndecided = errors.New("more builds have to show whether a value is random")
-
-// check returns an error unless a build starts with the stages that have run.
-func (s *search) check(r rebuilt) error {
-	err := s.past.checkNames(r.start)
-	if err != nil {
-		return err
-	}
-	if step, found := stepid.Mistaken(r.then, r.now); found {
-		return unmatched(step)
-	}
-	err = s.past.checkContent(r.start, r.rest)
-	if err == nil || !s.told.ByPosition || !stepid.InPlace(s.past.steps(), r.start.steps()) {
-		return err
-	}
-	switch lost, seen := s.loop.Lost(s.past.steps(), r.start.steps(), r.rest.steps()); {
-	case seen:
-		return err
-	case lost && s.misses < randomAfter:
-		return errUndecided
-	}
-	return nil
 }
 
 func (p past) checkNames(start past) error {

@@ -1,0 +1,111 @@
+package engine
+
+import (
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/recipes"
+)
+
+// A recipe that asks for a result in each turn of a loop over a map ends its build at the first item that has not
+// run. With many keys, hardly any build visits all the others first. So a build that only ends the latest turn can
+// continue the run too. It has a [program.Gap] for the turns that it has not reached, which gets their old stages.
+//
+// Invariant: the new stages of such a build are the same for gaps of two sizes, so they do not count or list the
+// earlier turns. And the run only succeeds through a build without a gap that has exactly the stages that have run.
+
+// gapsAfter is how many builds a run tries before it allows its first gap. That is enough for a map of eight keys.
+const gapsAfter = 50
+
+// noteLastResult follows [builder.learnResults].
+func (b *builder) noteLastResult() {
+	for _, n := range b.results {
+		_, known := b.facts.Fact(n.Host.Name, n.Name)
+		if known && n.Before > b.lastResult.Before {
+			b.lastResult = program.AskedResult{Host: n.Host.Name, Name: n.Name, Before: n.Before}
+		}
+	}
+}
+
+// fillGap puts the stages that a play lacks into its gap. It does nothing, and reports false, unless the others up to
+// the number that have run are exactly as they ran.
+func (b *builder) fillGap(play *recipes.Play) bool {
+	outline := program.OutlineOf(play.Context())
+	gap := outline.Gap
+	if gap.Len() == 0 || len(play.Stages) < len(b.past) {
+		return false
+	}
+	lacking, ok := b.past.without(slices.Concat(stagesOf(play, 0, gap.From), stagesOf(play, gap.To, len(b.past))))
+	if !ok {
+		return false
+	}
+	for i, s := range lacking {
+		play.Stages[gap.From+i] = s.stage
+		outline.Timeline.AddEarlier(s.name)
+	}
+	return true
+}
+
+// without returns the stages that some others lack, or false if one of those is not among them.
+func (p past) without(others past) (lacking past, ok bool) {
+	count := map[string]int{}
+	for _, s := range others {
+		count[s.sum()]++
+	}
+	for _, s := range p {
+		if count[s.sum()] == 0 {
+			lacking = append(lacking, s)
+			continue
+		}
+		count[s.sum()]--
+	}
+	return lacking, len(lacking) == len(p)-len(others)
+}
+
+// checkExact returns an error unless a build starts with exactly these stages, in any order.
+func (p past) checkExact(start past) error {
+	lacking, _ := p.without(start)
+	if len(lacking) > 0 {
+		return lacking[0].missing()
+	}
+	return nil
+}
+
+// gapSizes has the size of the first gap that some new stages have followed, by their sum.
+type gapSizes map[string]int
+
+// confirm takes a build whose gap is filled, and reports whether it can continue the run.
+func (sizes gapSizes) confirm(r rebuilt) bool {
+	asksAgain := slices.ContainsFunc(r.play.Needs(), func(n recipes.Need) bool { return program.IsResult(n.Name) })
+	hidesWork := slices.ContainsFunc(r.rest.steps(), isLate)
+	if !asksAgain || hidesWork || usesTwin(slices.Concat(r.start, r.rest).steps()) {
+		return false
+	}
+	sum := stepid.Sum(r.rest.sums()...)
+	size := program.OutlineOf(r.play.Context()).Gap.Len()
+	if sizes[sum] == 0 {
+		sizes[sum] = size
+	}
+	return sizes[sum] != size
+}
+
+// usesTwin reports whether a recipe asks for the result of one of several identical steps. Only their order tells
+// those apart, which a gap hides.
+func usesTwin(steps []stepid.Step) bool {
+	type identity struct {
+		place
+		stage, sum string
+	}
+	count := map[identity]int{}
+	used := map[identity]bool{}
+	for _, s := range steps {
+		id := identity{placeOf(s), s.Stage, s.Timeless().Sum()}
+		count[id]++
+		used[id] = used[id] || s.Used
+		if used[id] && count[id] > 1 {
+			return true
+		}
+	}
+	return false
+}

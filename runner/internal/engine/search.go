@@ -1,0 +1,145 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/recipes"
+)
+
+// A recipe that asks for a result inside a loop over a map may begin with an item whose stage has not run.
+// Another build begins elsewhere, so it is built again, within these limits.
+const (
+	maxRebuilds    = 1000
+	maxWithGaps    = 50_000
+	maxRebuildTime = 10 * time.Second
+)
+
+// search looks for builds in which each step that has run gets its own result.
+type search struct {
+	*builder
+	loop stepid.Loop
+	gaps gapSizes
+}
+
+func (b *builder) rebuildTime() time.Duration {
+	return cmp.Or(b.run.engine.Timing.Rebuilds, maxRebuildTime)
+}
+
+// find is like findAny, and follows a saved plan.
+func (s *search) find(ctx context.Context) (found rebuilt, err error) {
+	_, err = s.asPlanned(ctx, func() (*recipes.Play, error) {
+		found, err = s.findAny(ctx)
+		return found.play, err
+	})
+	return found, err
+}
+
+// findAny tries two ways in turn. Steps are known by their content, in any order; or by their positions, with any content.
+func (s *search) findAny(ctx context.Context) (rebuilt, error) {
+	defer s.forbidGap()
+	var mismatch, failure error
+	end := time.Now().Add(s.rebuildTime())
+	for n := 0; n < s.maxBuilds() && (n < 2 || time.Now().Before(end)) && ctx.Err() == nil; n++ {
+		s.told.ByPosition = s.told.ByPosition && !s.findsGaps()
+		s.told.LastResult = program.AskedResult{}
+		if !s.told.ByPosition && (s.hadGap || n >= gapsAfter) {
+			s.told.LastResult = s.lastResult
+		}
+		r, err := s.rebuild()
+		if err != nil && !s.told.ByPosition {
+			return r, err
+		}
+		failure = cmp.Or(failure, err) // it may come from the result of another step
+		if err == nil {
+			err = s.check(r)
+			if err == nil {
+				s.hadGap = s.hadGap || r.filled
+				return r, cmp.Or(s.past.checkAdded(r.start), s.past.checkOptions(r.start))
+			}
+			s.loop.Add(r.ownSteps())
+		}
+		if err == errUndecided {
+			end = time.Now().Add(s.rebuildTime())
+			continue
+		}
+		if err != errUnconfirmed {
+			mismatch = cmp.Or(mismatch, err)
+		}
+		s.told.ByPosition = !s.told.ByPosition
+	}
+	return rebuilt{}, cmp.Or(ctx.Err(), errors.Join(failure, mismatch), s.past[0].missing())
+}
+
+func (s *search) maxBuilds() int {
+	if s.findsGaps() {
+		return maxWithGaps
+	}
+	return maxRebuilds
+}
+
+// findsGaps reports whether the builds differ as those of a loop over a map do, and one has had a usable gap.
+func (s *search) findsGaps() bool { return s.hadGap || len(s.gaps) > 0 && s.loop.Varies() }
+
+// forbidGap is for the builds outside a search, whose gaps would stay empty.
+func (b *builder) forbidGap() {
+	b.told.LastResult = program.AskedResult{}
+	b.facts.Add(program.PastHost, program.PastFact, b.told.Fact())
+}
+
+var (
+	errUndecided   = errors.New("more builds have to show whether a value is random")
+	errUnconfirmed = errors.New("more builds have to show whether the new stages depend on a gap")
+)
+
+// check returns an error unless a build starts with the stages that have run.
+func (s *search) check(r rebuilt) error {
+	if r.filled {
+		return s.checkGap(r)
+	}
+	err := s.past.checkNames(r.start)
+	if err == nil && s.hadGap {
+		err = s.past.checkExact(r.start)
+	}
+	if err != nil {
+		return err
+	}
+	if step, found := stepid.Mistaken(r.then, r.now); found {
+		return unmatched(step)
+	}
+	err = s.past.checkContent(r.start, r.rest)
+	if err == nil || !s.told.ByPosition || !stepid.InPlace(s.past.steps(), r.start.steps()) {
+		return err
+	}
+	switch lost, seen := s.loop.Lost(s.past.steps(), r.start.steps(), r.rest.steps()); {
+	case seen:
+		return err
+	case lost && !s.loop.WouldHaveRepeated():
+		return errUndecided
+	}
+	return nil
+}
+
+func (s *search) checkGap(r rebuilt) error {
+	if s.gaps == nil {
+		s.gaps = gapSizes{}
+	}
+	if !s.gaps.confirm(r) {
+		return errUnconfirmed
+	}
+	return nil
+}
+
+// ownSteps returns all steps, except those that the build has got from earlier ones.
+func (r rebuilt) ownSteps() []stepid.Step {
+	stages := slices.Concat(r.start, r.rest)
+	if gap := program.OutlineOf(r.play.Context()).Gap; r.filled {
+		stages = slices.Delete(stages, gap.From, gap.To)
+	}
+	return stages.steps()
+}
