@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/playbook"
+	"github.com/hrun-dev/hrun/recipes/vars"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -76,6 +78,22 @@ func TestFileThatAReadWritesIsFoundByItsPath(t *testing.T) {
 	})
 	a.expectNewContent(a)
 	a.expectNewContent(pagePublisher{a.dir + "/dist/app", a.dir + "/out/app"})
+}
+
+// lookupPublisher is like pagePublisher, but a lookup on the managed host makes the page.
+type lookupPublisher struct{ Page, Live string }
+
+func (r lookupPublisher) Build(p *recipes.Play) error {
+	p.AddError(p.On("web", asRole(func(h *recipes.Host) {
+		playbook.Task(h, `debug: {msg: "{{ lookup('pipe', script) }}"}`, vars.Named("script", "printf new >"+string(sh.Word(r.Page))))
+	})))
+	return p.On("web", adding(file.Content{Path: r.Live, Body: string(recipes.Must(os.ReadFile(r.Page)))}))
+}
+
+func TestFileThatALookupWritesIsShipped(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, nil)
+	a.expectNewContent(lookupPublisher{a.dir + "/dist/app", a.dir + "/out/app"})
 }
 
 func TestFileThatAReadCopiesWithItsTimeIsShipped(t *testing.T) {

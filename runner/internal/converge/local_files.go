@@ -57,6 +57,8 @@ type localChanges struct {
 	count    atomic.Int64
 	byScript atomic.Bool // one of them has [LocalChange.Script]
 
+	outsideSteps atomic.Bool // see [Fleet.TakeOutsideEffects]
+
 	watched bool // see [Fleet.WatchLocalTasks]
 
 	readBoot sync.Once
@@ -129,6 +131,10 @@ func (f *Fleet) TakeLocalReads() []LocalChange {
 	f.local.reads = nil
 	return reads
 }
+
+// TakeOutsideEffects reports whether something other than a step may have changed the control node during the last
+// stage, as a lookup or the user at a prompt may.
+func (f *Fleet) TakeOutsideEffects() bool { return f.local.outsideSteps.Swap(false) }
 
 // LocalChanges implements [program.LocalWatcher].
 func (d *driver) LocalChanges() int64 { return d.host.fleet.local.count.Load() }

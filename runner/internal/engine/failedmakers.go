@@ -33,7 +33,9 @@ func newMadeFiles() madeFiles { return madeFiles{since: filestamp.Now(), makers:
 // stopAfterFailedMakers follows the comparison of a stage. One worker cannot stop a distributed run.
 func (c *comparison) stopAfterFailedMakers(ctx context.Context) {
 	for _, l := range c.changes {
-		c.made.makers[l.Host] = c.made.makers[l.Host] || l.Auxiliary
+		if l.Host != "" { // a lookup has none
+			c.made.makers[l.Host] = c.made.makers[l.Host] || l.Auxiliary
+		}
 	}
 	c.made.lacked = c.made.lacked || awaitsFile(c.last)
 	if c.outdated {
