@@ -75,7 +75,8 @@ type Play struct {
 	built  []builtRecipe
 	final  bool // see [Play.RefuseUndo]
 
-	gaveResult bool // [Play.Result] has returned one
+	gaveResult bool            // [Play.Result] has returned one
+	hasAfter   map[string]bool // the hosts whose work has called [Host.After]
 
 	secretive atomic.Bool // a parameter or decoded variable holds a secret, possibly empty
 

@@ -82,9 +82,17 @@ func (h *Host) After(s Step, then func(h *Host, r Result) error) {
 		}
 		if h.play != nil && !h.expanding {
 			h.checkCaptured(b)
+			h.play.noteAfter(h.Name)
 		}
 		h.append(Work{Task: Message{Name: "tasks after " + s.title}, branch: b, caller: b.caller})
 	}
+}
+
+func (p *Play) noteAfter(host string) {
+	if p.hasAfter == nil {
+		p.hasAfter = map[string]bool{}
+	}
+	p.hasAfter[host] = true
 }
 
 // inside starts the names of the conditions that the branch adds.

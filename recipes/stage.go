@@ -121,7 +121,7 @@ func (p *Play) Stage(name string, hosts []inventory.Host, roles ...Role) *Stage 
 // checkHost makes the host's errors those of the play, each once.
 func (p *Play) checkHost(s *Stage, h *Host) {
 	if h.frame != nil {
-		h.addWork(h.frame.Seal)
+		h.addWork(func() error { return h.frame.Seal(p.hasAfter[h.Name]) })
 	}
 	h.checkHandlers()
 	p.know(h)

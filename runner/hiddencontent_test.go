@@ -339,21 +339,31 @@ func TestHandlerInYAMLGetsANewValueThroughAnInventoryVariable(t *testing.T) {
 
 func TestHandlerInYAMLGetsANewValueThroughAnIncludedVariable(t *testing.T) {
 	t.Parallel()
-	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
-		a.locally(p, "change", a.run("printf new >dist/app"))
-		body := a.read("dist/app")
-		return a.onWeb(p, func(h *recipes.Host) {
-			const yaml = "{name: write, copy: {content: '{{ banner }}', dest: '{{ path }}'}}"
-			write := playbook.Handler(h, yaml, vars.Named("body", body), vars.Named("path", a.dir+"/out/app"))
-			playbook.Task(h, "include_vars: '{{ file }}'", vars.Named("file", a.dir+"/dist/vars.yml"))
-			h.DoThen(command.Run{Name: "trigger", Script: "true"}, write)
+	for _, inAfter := range []bool{false, true} {
+		a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+			a.locally(p, "change", a.run("printf new >dist/app"))
+			body := a.read("dist/app")
+			return a.onWeb(p, func(h *recipes.Host) {
+				const yaml = "{name: write, copy: {content: '{{ banner }}', dest: '{{ path }}'}}"
+				write := playbook.Handler(h, yaml, vars.Named("body", body), vars.Named("path", a.dir+"/out/app"))
+				include := func(h *recipes.Host, _ recipes.Result) error {
+					playbook.Task(h, "include_vars: '{{ file }}'", vars.Named("file", a.dir+"/dist/vars.yml"))
+					return nil
+				}
+				if inAfter {
+					h.After(recipes.Step{}, include)
+				} else {
+					h.AddError(include(h, recipes.Result{}))
+				}
+				h.DoThen(command.Run{Name: "trigger", Script: "true"}, write)
+			})
 		})
-	})
-	a.write("dist/vars.yml", "banner: '{{ body }}'")
-	a.write("dist/app", "old")
-	_, err := a.client.Apply(t.Context(), a)
-	if got := a.read("out/app"); err != nil || got != "new" {
-		t.Errorf("the host has %q; error: %v", got, err)
+		a.write("dist/vars.yml", "banner: '{{ body }}'")
+		a.write("dist/app", "old")
+		_, err := a.client.Apply(t.Context(), a)
+		if got := a.read("out/app"); err != nil || got != "new" {
+			t.Errorf("in After: %t; the host has %q; error: %v", inAfter, got, err)
+		}
 	}
 }
 

@@ -58,8 +58,9 @@ func TextsOf(t tasks.Task) []string {
 
 // Frame is what the calls of one host share in one stage. Its flows are calls, too.
 type Frame interface {
-	// Seal is called when the roles of the stage have returned.
-	Seal() error
+	// Seal is called when the roles of the stage have returned. HasAfter says that a function of After may add
+	// tasks for the host by the end of the stage.
+	Seal(hasAfter bool) error
 
 	// Reorder gives the frame the host's tasks, flushes and handlers in their new order. Hosts wait for each
 	// other, so if the order of one has changed, it must be called for every frame of the stage.

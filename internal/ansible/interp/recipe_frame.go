@@ -103,7 +103,10 @@ func (f *Frame) syncPointAt(at value.Place, sum string) *syncPoint {
 }
 
 // Seal implements [program.Frame].
-func (f *Frame) Seal() (err error) {
+func (f *Frame) Seal(hasAfter bool) (err error) {
+	if hasAfter && len(f.unsealed) > 0 { // it may load variables
+		f.play.recipe.loading[f.host.Name] = true
+	}
 	for _, seal := range f.unsealed {
 		err = errors.Join(err, seal())
 	}

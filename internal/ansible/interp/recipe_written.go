@@ -38,7 +38,7 @@ type Written struct {
 type recipe struct {
 	roles   map[[2]string]*project.Role // by directory and name, since those without their source share a directory
 	hosts   map[int][]string            // by stage
-	loading map[string]bool             // the hosts that have a task with [Written.loads] so far
+	loading map[string]bool             // the hosts that may have a task with [Written.loads] so far
 	singles []*Single                   // except those that are added during the run
 	syncOrder
 }
