@@ -6,6 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/recipes/internal/captured"
 )
 
 // A result is named after the position that its step had when it ran. A later build may have the
@@ -117,13 +118,30 @@ func (p *Play) recognize(stages []hostOutline) {
 // addGap follows each result that the build gets; see [program.Gap].
 func (p *Play) addGap(host, result string) {
 	last := p.past.LastResult
-	if host != last.Host || result != last.Name || len(p.Stages) >= last.Before || p.aside != nil {
+	if host != last.Host || result != last.Name || len(p.Stages) >= last.Before || p.aside != nil || !p.hasIndependentTurns() {
 		return
 	}
 	program.OutlineOf(p.Context()).Gap = program.Gap{From: len(p.Stages), To: last.Before}
 	for len(p.Stages) < last.Before {
 		p.Stages = append(p.Stages, &Stage{Name: "gap " + strconv.Itoa(len(p.Stages)), play: p})
 	}
+}
+
+// hasIndependentTurns reports whether the running call is in a loop, and the source shows that a turn is built the
+// same without the earlier ones.
+func (p *Play) hasIndependentTurns() bool {
+	stack := program.UserStack()
+	type key [len(stack)]program.Caller
+	return program.PerJob(p.Context(), key(stack), func() bool {
+		turns := captured.NoLoop
+		for _, call := range stack {
+			if call != 0 {
+				file, line := call.Position()
+				turns = max(turns, p.sourceFile(file).TurnsAt(line))
+			}
+		}
+		return turns == captured.Independent
+	})
 }
 
 // pauseIfAsked follows each stage; see [program.Past].

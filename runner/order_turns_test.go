@@ -3,9 +3,11 @@ package runner_test
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -21,11 +23,23 @@ import (
 // manyKeys is so many that hardly any build starts with exactly the items that have run.
 const manyKeys = 12
 
-// newItems is like [newTenants], with a number of names.
-func newItems(t *testing.T, count int) tenants {
+// items is like [tenants]. Its loops call only methods of this file, since hrun looks for their source there.
+type items struct {
+	*lab
+	names func() []string
+}
+
+func (l items) file(name string) string { return filepath.Join(l.dir, "a", name) }
+
+// job has the same title for all items. It logs and prints the name.
+func (l items) job(name string) command.Run {
+	return command.Run{Name: "job", Script: "echo " + sh.Word(name) + " | tee -a " + sh.Word(l.file("log"))}
+}
+
+func newItems(t *testing.T, count int) items {
 	var mu sync.Mutex
 	random := soak.Random(t)
-	return tenants{newLab(t, "a"), func() (names []string) {
+	return items{newLab(t, "a"), func() (names []string) {
 		mu.Lock()
 		defer mu.Unlock()
 		for _, i := range random.Perm(count) {
@@ -36,13 +50,13 @@ func newItems(t *testing.T, count int) tenants {
 }
 
 // jobStage adds a stage with an item's job.
-func (l tenants) jobStage(p *recipes.Play, stage, name string) (step recipes.Step) {
+func (l items) jobStage(p *recipes.Play, stage, name string) (step recipes.Step) {
 	p.Stage(stage, l.host, asRole(func(h *recipes.Host) { step = h.Task(l.job(name)) }))
 	return step
 }
 
 // expectTurns takes the lines that each turn logs, with NAME for its item.
-func (l tenants) expectTurns(turn ...string) {
+func (l items) expectTurns(turn ...string) {
 	l.t.Helper()
 	var names []string
 	for lines := range slices.Chunk(strings.Split(strings.TrimSpace(l.read("a", "log")), "\n"), len(turn)) {
@@ -54,9 +68,15 @@ func (l tenants) expectTurns(turn ...string) {
 
 func TestLongLoopOverAMapRunsEachTurnWhole(t *testing.T) {
 	t.Parallel()
-	for name, title := range map[string]func(string) string{"stages": strings.ToUpper, "stages of one name": func(string) string { return "s" }} {
+	for name, oneName := range map[string]bool{"stages": false, "stages of one name": true} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+			title := func(own string) string {
+				if oneName {
+					return "s"
+				}
+				return own
+			}
 			l := newItems(t, manyKeys)
 			l.succeeds(false, func(p *recipes.Play) error {
 				steps := map[string]recipes.Step{}
@@ -112,7 +132,7 @@ func TestPlanWithSeveralTurnsOfALoopOverAMapIsApplied(t *testing.T) {
 			if !known {
 				return nil
 			}
-			p.Stage("write "+name, l.host, asRole(func(h *recipes.Host) { h.Do(file.Content{Path: l.path("a", name), Body: r.Stdout}) }))
+			p.Stage("write "+name, l.host, asRole(func(h *recipes.Host) { h.Do(file.Content{Path: l.file(name), Body: r.Stdout}) }))
 		}
 		return nil
 	})
@@ -121,57 +141,113 @@ func TestPlanWithSeveralTurnsOfALoopOverAMapIsApplied(t *testing.T) {
 	}
 }
 
-// skippingB returns the order a, b, c, d until three items have run. From then on, no build reaches b.
-func skippingB(l *lab) func() []string {
-	builds := 0
-	return func() []string {
-		builds++
-		switch {
-		case l.read("a", "log") != "a\nb\nc\n":
-			return []string{"a", "b", "c", "d"}
-		case builds%3 == 0:
-			return []string{"c", "d", "a", "b"}
+// A build of the plan's check still waits for the first result after its stage. The run must not take that for the
+// plan's choice.
+func TestPlanWithSeveralResultsCostsFewBuilds(t *testing.T) {
+	t.Parallel()
+	l := newItems(t, 0)
+	var builds atomic.Int64
+	l.viaFile(runner.Options{}, func(p *recipes.Play) error {
+		builds.Add(1)
+		for _, name := range []string{"first", "second"} {
+			if _, known := p.Result(l.jobStage(p, name, name)); !known {
+				return nil
+			}
 		}
-		return []string{"a", "c", "d", "b"}
+		return nil
+	})
+	if builds.Load() > 60 {
+		t.Errorf("%d builds", builds.Load())
 	}
 }
 
-func TestTurnThatListsTheEarlierOnesGetsAllOrNone(t *testing.T) {
+// skipping returns the order a, b, c, d until three items have run. From then on, a build never has all of those
+// before d. It has two of them, or only c.
+func skipping(l *lab) func() []string {
+	orders := [][]string{{"c", "d", "a", "b"}, {"a", "c", "d", "b"}, {"b", "c", "d", "a"}, {"b", "c", "d", "a"}, {"c", "d", "b", "a"}}
+	var builds atomic.Int64
+	return func() []string {
+		if !strings.HasPrefix(l.read("a", "log"), "a\nb\nc\n") {
+			return []string{"a", "b", "c", "d"}
+		}
+		if strings.HasSuffix(l.read("a", "log"), "d\n") {
+			return []string{"a", "b", "c", "d"}
+		}
+		return orders[builds.Add(1)%int64(len(orders))]
+	}
+}
+
+func TestOnlyIndependentTurnsAreSkipped(t *testing.T) {
 	t.Parallel()
-	for _, inAfter := range []bool{false, true} {
-		l := tenants{lab: newLab(t, "a")}
-		l.names = skippingB(l.lab)
-		var opts runner.Options
-		opts.RebuildFor(time.Second)
-		_, err := l.apply(t.Context(), opts, func(p *recipes.Play) error {
-			var members []string
+	note := func(l items, p *recipes.Play, name string, text any) {
+		p.Stage("note "+name, l.host, adding(file.Content{Path: l.file(name), Body: fmt.Sprint(text)}))
+	}
+	for name, c := range map[string]struct {
+		build func(l items, p *recipes.Play)
+		want  string // in the note of c; empty if the run has to stop before that
+	}{
+		"independent": {want: "c\n", build: func(l items, p *recipes.Play) {
 			for _, name := range l.names() {
-				step := l.jobStage(p, name, name)
-				if _, known := p.Result(step); !known {
-					return nil
+				r, known := p.Result(l.jobStage(p, name, name))
+				if !known {
+					return
 				}
-				members = append(members, name)
-				list := file.Content{Path: l.path("a", "members"), Body: "others"}
-				if name == "c" {
-					list.Body = strings.Join(members, " ")
+				note(l, p, name, r.Stdout)
+			}
+		}},
+		"a flag": {build: func(l items, p *recipes.Play) {
+			broken := false
+			for _, name := range l.names() {
+				r, known := p.Result(l.jobStage(p, name, name))
+				if !known {
+					return
 				}
-				p.Stage("list "+name, l.host, asRole(func(h *recipes.Host) {
-					if !inAfter {
-						h.Do(list)
-						return
-					}
-					h.After(step, func(h *recipes.Host, _ recipes.Result) error {
-						h.Do(list)
+				broken = broken || r.Stdout == "a\n"
+				note(l, p, name, broken && name == "c")
+			}
+		}},
+		"a position": {build: func(l items, p *recipes.Play) {
+			for i, name := range l.names() {
+				if _, known := p.Result(l.jobStage(p, name, name)); !known {
+					return
+				}
+				note(l, p, name, map[string]int{"c": i}[name])
+			}
+		}},
+		"a position in After": {build: func(l items, p *recipes.Play) {
+			for i, name := range l.names() {
+				if _, known := p.Result(l.jobStage(p, name, name)); !known {
+					return
+				}
+				p.Stage("note "+name, l.host, asRole(func(h *recipes.Host) {
+					h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error {
+						h.Do(file.Content{Path: l.file(name), Body: fmt.Sprint(i)})
 						return nil
 					})
 				}))
 			}
-			return nil
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := items{lab: newLab(t, "a")}
+			l.names = skipping(l.lab)
+			var opts runner.Options
+			if c.want == "" {
+				opts.RebuildFor(time.Second)
+			}
+			_, err := l.apply(t.Context(), opts, func(p *recipes.Play) error {
+				c.build(l, p)
+				return nil
+			})
+			if c.want != "" {
+				l.expectText(fmt.Sprint(err, " ", l.read("a", "c")), "<nil> "+c.want)
+				return
+			}
+			l.expectNoFile("a", "c")
+			if !strings.Contains(fmt.Sprint(err), "sort the keys of a map") {
+				t.Errorf("error: %v", err)
+			}
 		})
-		if !strings.Contains(fmt.Sprint(err), "sort the keys of a map") {
-			t.Errorf("in After: %t; error %v", inAfter, err)
-		}
-		l.expectText(l.read("a", "members")+", "+l.read("a", "log"), "others, a\nb\nc\n")
 	}
 }
 
@@ -186,14 +262,14 @@ func TestLoopOverAMapSendsTheFileThatEachTurnBuilds(t *testing.T) {
 			}
 			l.succeeds(false, func(p *recipes.Play) error {
 				for _, name := range l.names() {
-					built := l.path("a", name+".built")
+					built := l.file(name+".built")
 					p.Stage("build "+name, []inventory.Host{recipes.ControlNode(p.Inventory)}, asRole(func(h *recipes.Host) {
 						h.Do(command.Run{Name: "build", Script: sh.Cmd("printf", "new") + " >" + sh.Word(built)})
 					}))
 					content := recipes.Must(os.ReadFile(built))
 					var step recipes.Step
 					p.Stage("send "+name, l.host, asRole(func(h *recipes.Host) {
-						h.Do(file.Content{Path: l.path("a", name), Body: string(content)})
+						h.Do(file.Content{Path: l.file(name), Body: string(content)})
 						step = h.Task(l.job(name))
 					}))
 					if _, known := p.Result(step); !known {

@@ -148,6 +148,9 @@ type Driver interface {
 	// changed them. It may be called at any time, on behalf of any host.
 	Expire()
 
+	// LookupActed is like Expire, after a lookup that may have written files on the control node.
+	LookupActed()
+
 	// Wait returns once no other host of the batch is at an earlier position, or at once if
 	// that is nil.
 	Wait(position []int) error

@@ -168,7 +168,8 @@ type AskedResult struct {
 }
 
 // Gap is a range of empty stages. A build adds them if it gets [Past.LastResult] after fewer stages than have run by
-// then, as in a loop over a map that it visits in another order. The zero value is no gap.
+// then, as in a loop over a map that it visits in another order. It does so only if the source shows that the turns of
+// that loop are independent. The zero value is no gap.
 type Gap struct{ From, To int }
 
 // Len returns the number of stages.

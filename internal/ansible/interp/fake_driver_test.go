@@ -57,6 +57,7 @@ func (d *driver) Infer(text string, k secret.Kind) { d.engine.secrets.AddAs(k, t
 func (d *driver) Printed(text string) string       { return d.engine.secrets.Strict().Text(text) }
 func (d *driver) Warn(warning string)              { d.engine.warn(warning) }
 func (d *driver) Skip(v program.Verdict)           { d.engine.skips = append(d.engine.skips, v) }
+func (d *driver) LookupActed()                     { d.Expire() }
 func (d *driver) Expire()                          { d.engine.expired++ }
 func (d *driver) Stop()                            { d.engine.halted = true }
 func (d *driver) Resume()                          { d.engine.halted = false }

@@ -356,6 +356,12 @@ func (r *Run) expire() {
 	}
 }
 
+func (r *Run) lookupActed() {
+	if d := r.engine(); d != nil {
+		d.LookupActed()
+	}
+}
+
 // refusesForeignLinks reports whether the call must not follow the symbolic links of other users.
 func (h *host) refusesForeignLinks(k *keyword.Evaluator) bool {
 	setting, err := h.call.view.Setting("hrun_refuse_foreign_links")

@@ -25,6 +25,7 @@ func (idleDriver) DeclareEffects(*program.Step, bool) bool                      
 func (idleDriver) Report(v program.Verdict) error                                     { return v.Err }
 func (idleDriver) Skip(program.Verdict)                                               {}
 func (idleDriver) Expire()                                                            {}
+func (idleDriver) LookupActed()                                                       {}
 func (idleDriver) Wait([]int) error                                                   { return nil }
 func (idleDriver) Stop()                                                              {}
 func (idleDriver) Resume()                                                            {}

@@ -150,7 +150,7 @@ func New(o Options) *Run {
 	r.vars = vars.New(vars.Options{
 		Context: o.Context, Inventory: o.Inventory, Localhost: o.Localhost, Bridge: r.bridge,
 		FlushCache: o.FlushCache, Legacy: o.LegacyValues, ListDifferences: o.ListDifferences, Warn: r.warn, Conceal: r.conceal,
-		Infer: r.infer, Acted: r.expire, Verifier: r.clientFiles,
+		Infer: r.infer, Acted: r.lookupActed, Verifier: r.clientFiles,
 		ControlNode: r.reader, Selected: program.BuildOf(cmp.Or(o.Context, context.Background())).Selects,
 		Check: func() bool { d := r.engine(); return d == nil || d.Check() }, Visible: r.checkVisible, Creatable: r.checkCreatable,
 	})

@@ -66,11 +66,11 @@ func Arrange[T any](o *Order, scope string, ids []string, list []T) (moved bool)
 	return !slices.Equal(first, items)
 }
 
-// IsFirstChoice reports whether a step is the one that was first given for a scope, apart from times and random values.
+// IsFirstChoice reports whether a step is the one that was first given for a scope, apart from times.
 // It stores the scope and the step as lists of one item.
 func (o *Order) IsFirstChoice(scope string, s Step) bool {
 	asked := []string{o.item(scope, "choice")}
-	chosen := []string{o.item(scope, Sum(s.Host, s.Stage, s.shape().Sum()))}
+	chosen := []string{o.item(scope, Sum(s.Host, s.Stage, s.Timeless().Sum()))}
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.lists[SumOfSet(asked)] == nil {

@@ -1,6 +1,6 @@
 // Package captured finds, in a recipe's source, a variable that a function of Host.After sets and that the
 // build reads. The function runs later, so the build gets the initial value. For a field, it only finds
-// the function; see [Effects].
+// the function; see [Effects]. It also tells whether the turns of a loop pass on any value; see [Turns].
 //
 // It goes by names, without types, and reports nothing if a variable has any use that it does not understand.
 package captured

@@ -155,9 +155,11 @@ func (d *driver) Login(in inventory.Host) {
 	}
 }
 
-func (d *driver) Expire() {
-	d.host.fleet.expire()
-	d.host.fleet.local.outsideSteps.Store(true)
+func (d *driver) Expire() { d.host.fleet.expire() }
+
+func (d *driver) LookupActed() {
+	d.Expire()
+	d.host.fleet.local.lookupActed.Store(true)
 }
 
 func (d *driver) Reviewed() bool { return d.host.fleet.reviewed() }

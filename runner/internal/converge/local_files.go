@@ -57,7 +57,7 @@ type localChanges struct {
 	count    atomic.Int64
 	byScript atomic.Bool // one of them has [LocalChange.Script]
 
-	outsideSteps atomic.Bool // see [Fleet.TakeOutsideEffects]
+	lookupActed atomic.Bool // in this stage
 
 	watched bool // see [Fleet.WatchLocalTasks]
 
@@ -132,9 +132,8 @@ func (f *Fleet) TakeLocalReads() []LocalChange {
 	return reads
 }
 
-// TakeOutsideEffects reports whether something other than a step may have changed the control node during the last
-// stage, as a lookup or the user at a prompt may.
-func (f *Fleet) TakeOutsideEffects() bool { return f.local.outsideSteps.Swap(false) }
+// TakeLookups reports whether a lookup of the last stage may have written files.
+func (f *Fleet) TakeLookups() bool { return f.local.lookupActed.Swap(false) }
 
 // LocalChanges implements [program.LocalWatcher].
 func (d *driver) LocalChanges() int64 { return d.host.fleet.local.count.Load() }

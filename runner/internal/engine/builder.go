@@ -48,7 +48,7 @@ type builder struct {
 
 	// See gaps.go.
 	lastResult program.AskedResult
-	hadGap     bool
+	hasGap     bool // in the latest build that could continue the run
 
 	unplanned map[string]bool // see [builder.asPlanned]
 

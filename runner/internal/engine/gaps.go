@@ -12,8 +12,9 @@ import (
 // run. With many keys, hardly any build visits all the others first. So a build that only ends the latest turn can
 // continue the run too. It has a [program.Gap] for the turns that it has not reached, which gets their old stages.
 //
-// Invariant: the new stages of such a build are the same for gaps of two sizes, so they do not count or list the
-// earlier turns. And the run only succeeds through a build without a gap that has exactly the stages that have run.
+// Invariant: the new stages of such a build do not depend on the earlier turns. The source shows that no variable
+// leads from one turn to the next, and gaps of two sizes show that a position does not matter. And the run only
+// succeeds through a later build without a gap, which has exactly the stages that have run.
 
 // gapsAfter is how many builds a run tries before it allows its first gap. That is enough for a map of eight keys.
 const gapsAfter = 50
@@ -72,11 +73,25 @@ func (p past) checkExact(start past) error {
 	return nil
 }
 
-// gapSizes has the size of the first gap that some new stages have followed, by their sum.
-type gapSizes map[string]int
+// gapEvidence is what the builds of one search have shown. The zero value has seen none.
+type gapEvidence struct {
+	stages map[string]bool // the sums of all that they have added
+	sizes  map[string]int  // of the first gap that some new stages have followed, by the sum of those
+}
 
-// confirm takes a build whose gap is filled, and reports whether it can continue the run.
-func (sizes gapSizes) confirm(r rebuilt) bool {
+// note takes the stages that a build has added itself.
+func (e *gapEvidence) note(stages past) {
+	if e.stages == nil {
+		e.stages, e.sizes = map[string]bool{}, map[string]int{}
+	}
+	for _, sum := range stages.sums() {
+		e.stages[sum] = true
+	}
+}
+
+// confirm takes a build whose gap is filled, after note, and reports whether it can continue the run. Each stage that
+// has run must have been built again, since a turn that has other content by now would pass for a new one.
+func (e *gapEvidence) confirm(r rebuilt) bool {
 	asksAgain := slices.ContainsFunc(r.play.Needs(), func(n recipes.Need) bool { return program.IsResult(n.Name) })
 	hidesWork := slices.ContainsFunc(r.rest.steps(), isLate)
 	if !asksAgain || hidesWork || usesTwin(slices.Concat(r.start, r.rest).steps()) {
@@ -84,14 +99,15 @@ func (sizes gapSizes) confirm(r rebuilt) bool {
 	}
 	sum := stepid.Sum(r.rest.sums()...)
 	size := program.OutlineOf(r.play.Context()).Gap.Len()
-	if sizes[sum] == 0 {
-		sizes[sum] = size
+	if e.sizes[sum] == 0 {
+		e.sizes[sum] = size
 	}
-	return sizes[sum] != size
+	lacksStage := slices.ContainsFunc(r.start, func(s pastStage) bool { return !e.stages[s.sum()] })
+	return e.sizes[sum] != size && !lacksStage
 }
 
 // usesTwin reports whether a recipe asks for the result of one of several identical steps. Only their order tells
-// those apart, which a gap hides.
+// those apart, which a gap hides. One of them may also be a finished turn, which would run again.
 func usesTwin(steps []stepid.Step) bool {
 	type identity struct {
 		place

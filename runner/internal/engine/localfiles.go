@@ -29,12 +29,12 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 		return false, nil
 	}
 	c.changes, c.branches = c.run.fleet.TakeLocalChanges()
-	reads, outside := c.run.fleet.TakeLocalReads(), c.run.fleet.TakeOutsideEffects()
+	reads, lookups := c.run.fleet.TakeLocalReads(), c.run.fleet.TakeLookups()
 	if c.run.fleet.Check() {
 		return false, nil
 	}
 	if len(c.changes) == 0 {
-		c.changes = c.unreportedChanges(reads, outside)
+		c.changes = c.unreportedChanges(reads, lookups)
 	}
 	if len(c.changes) > 0 {
 		c.watchWrites()

@@ -29,7 +29,7 @@ func (b *builder) asPlanned(ctx context.Context, build func() (*recipes.Play, er
 		}
 		scope := stepid.SumOfSet(b.past.sums())
 		awaited, found := awaitedStep(play)
-		if !found || b.unplanned[scope] || order.IsFirstChoice(scope, awaited) {
+		if !found || b.isPostponed(play.Needs()[0]) || b.unplanned[scope] || order.IsFirstChoice(scope, awaited) {
 			return play, nil
 		}
 		loop.Add([]stepid.Step{awaited})

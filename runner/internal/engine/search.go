@@ -24,7 +24,7 @@ const (
 type search struct {
 	*builder
 	loop stepid.Loop
-	gaps gapSizes
+	gaps gapEvidence
 }
 
 func (b *builder) rebuildTime() time.Duration {
@@ -40,29 +40,27 @@ func (s *search) find(ctx context.Context) (found rebuilt, err error) {
 	return found, err
 }
 
-// findAny tries two ways in turn. Steps are known by their content, in any order; or by their positions, with any content.
+// findAny tries two ways in turn. Steps are known by their content, in any order; or by their positions, with any
+// content. If that takes long, it also allows gaps.
 func (s *search) findAny(ctx context.Context) (rebuilt, error) {
 	defer s.forbidGap()
 	var mismatch, failure error
 	end := time.Now().Add(s.rebuildTime())
 	for n := 0; n < s.maxBuilds() && (n < 2 || time.Now().Before(end)) && ctx.Err() == nil; n++ {
-		s.told.ByPosition = s.told.ByPosition && !s.findsGaps()
-		s.told.LastResult = program.AskedResult{}
-		if !s.told.ByPosition && (s.hadGap || n >= gapsAfter) {
-			s.told.LastResult = s.lastResult
-		}
+		s.chooseWay(n)
 		r, err := s.rebuild()
 		if err != nil && !s.told.ByPosition {
 			return r, err
 		}
 		failure = cmp.Or(failure, err) // it may come from the result of another step
 		if err == nil {
+			s.gaps.note(r.ownStages())
 			err = s.check(r)
 			if err == nil {
-				s.hadGap = s.hadGap || r.filled
+				s.hasGap = r.filled
 				return r, cmp.Or(s.past.checkAdded(r.start), s.past.checkOptions(r.start))
 			}
-			s.loop.Add(r.ownSteps())
+			s.loop.Add(r.ownStages().steps())
 		}
 		if err == errUndecided {
 			end = time.Now().Add(s.rebuildTime())
@@ -76,15 +74,26 @@ func (s *search) findAny(ctx context.Context) (rebuilt, error) {
 	return rebuilt{}, cmp.Or(ctx.Err(), errors.Join(failure, mismatch), s.past[0].missing())
 }
 
+// chooseWay prepares the build with a number. A gap spoils most builds that would continue the run without one, so
+// only some may have it until one has been of use.
+func (s *search) chooseWay(build int) {
+	s.told.ByPosition = s.told.ByPosition && !s.findsGaps()
+	s.told.LastResult = program.AskedResult{}
+	triesGap := (s.hasGap || build >= gapsAfter) && build%3 == 0
+	if !s.told.ByPosition && (triesGap || s.findsGaps()) {
+		s.told.LastResult = s.lastResult
+	}
+}
+
+// findsGaps reports whether the builds differ as those of a loop over a map do, and one has had a usable gap.
+func (s *search) findsGaps() bool { return len(s.gaps.sizes) > 0 && s.loop.Varies() }
+
 func (s *search) maxBuilds() int {
-	if s.findsGaps() {
+	if s.hasGap || s.findsGaps() {
 		return maxWithGaps
 	}
 	return maxRebuilds
 }
-
-// findsGaps reports whether the builds differ as those of a loop over a map do, and one has had a usable gap.
-func (s *search) findsGaps() bool { return s.hadGap || len(s.gaps) > 0 && s.loop.Varies() }
 
 // forbidGap is for the builds outside a search, whose gaps would stay empty.
 func (b *builder) forbidGap() {
@@ -100,10 +109,13 @@ var (
 // check returns an error unless a build starts with the stages that have run.
 func (s *search) check(r rebuilt) error {
 	if r.filled {
-		return s.checkGap(r)
+		if !s.gaps.confirm(r) {
+			return errUnconfirmed
+		}
+		return nil
 	}
 	err := s.past.checkNames(r.start)
-	if err == nil && s.hadGap {
+	if err == nil && s.hasGap {
 		err = s.past.checkExact(r.start)
 	}
 	if err != nil {
@@ -125,21 +137,12 @@ func (s *search) check(r rebuilt) error {
 	return nil
 }
 
-func (s *search) checkGap(r rebuilt) error {
-	if s.gaps == nil {
-		s.gaps = gapSizes{}
-	}
-	if !s.gaps.confirm(r) {
-		return errUnconfirmed
-	}
-	return nil
-}
-
-// ownSteps returns all steps, except those that the build has got from earlier ones.
-func (r rebuilt) ownSteps() []stepid.Step {
+// ownStages leaves out those that the build has got from earlier ones.
+func (r rebuilt) ownStages() past {
 	stages := slices.Concat(r.start, r.rest)
-	if gap := program.OutlineOf(r.play.Context()).Gap; r.filled {
-		stages = slices.Delete(stages, gap.From, gap.To)
+	if !r.filled {
+		return stages
 	}
-	return stages.steps()
+	gap := program.OutlineOf(r.play.Context()).Gap
+	return slices.Delete(stages, gap.From, gap.To)
 }

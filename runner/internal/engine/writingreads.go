@@ -37,20 +37,20 @@ func hasYAML(s *recipes.Stage) bool {
 	})
 }
 
-// unreportedChanges returns the reads of a stage, and its effects outside any step, if a file has been written. It
+// unreportedChanges returns the reads of a stage, and a change for its lookups, if a file has been written. It
 // looks at the files that the recipe reads, and at the directories and outputs of the scripts. It cannot tell who has
 // written one.
-func (c *comparison) unreportedChanges(reads []converge.LocalChange, outside bool) []converge.LocalChange {
+func (c *comparison) unreportedChanges(reads []converge.LocalChange, lookups bool) []converge.LocalChange {
 	outline := program.OutlineOf(c.last.Context())
-	outside = outside && outline.HasUserCode()
-	if len(reads) == 0 && !outside || c.watchedSince.IsZero() || c.done[c.at].ReadOnly() || !c.mayUseFiles() {
+	lookups = lookups && outline.HasUserCode()
+	if len(reads) == 0 && !lookups || c.watchedSince.IsZero() || c.done[c.at].ReadOnly() || !c.mayUseFiles() {
 		return nil
 	}
 	roots := slices.AppendSeq(outline.ReadPaths(), maps.Keys(c.run.engine.BuildReads.Reads()))
 	for _, read := range reads {
 		roots = append(roots, read.Outputs()...)
 	}
-	if outside {
+	if lookups {
 		roots = append(roots, outline.SourceDirs()...) // where a lookup runs
 		reads = append(reads, converge.LocalChange{Task: "a lookup", Script: true})
 	}
