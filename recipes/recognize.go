@@ -118,7 +118,8 @@ func (p *Play) recognize(stages []hostOutline) {
 // addGap follows each result that the build gets; see [program.Gap].
 func (p *Play) addGap(host, result string) {
 	last := p.past.LastResult
-	if host != last.Host || result != last.Name || len(p.Stages) >= last.Before || p.aside != nil || !p.hasIndependentTurns() {
+	isShort := host == last.Host && result == last.Name && len(p.Stages) < last.Before
+	if !isShort || p.aside != nil || p.Filtered() || p.turnsOf(program.UserStack()) != captured.Independent {
 		return
 	}
 	program.OutlineOf(p.Context()).Gap = program.Gap{From: len(p.Stages), To: last.Before}
@@ -127,20 +128,25 @@ func (p *Play) addGap(host, result string) {
 	}
 }
 
-// hasIndependentTurns reports whether the running call is in a loop, and the source shows that a turn is built the
-// same without the earlier ones.
-func (p *Play) hasIndependentTurns() bool {
+// noteWait precedes the need for a result.
+func (p *Play) noteWait() {
+	if len(p.Needs()) > 0 {
+		return
+	}
 	stack := program.UserStack()
-	type key [len(stack)]program.Caller
-	return program.PerJob(p.Context(), key(stack), func() bool {
-		turns := captured.NoLoop
+	program.OutlineOf(p.Context()).MayWaitInLoop = func() bool { return p.turnsOf(stack) != captured.NoLoop }
+}
+
+// turnsOf looks at the loops around all calls of a stack.
+func (p *Play) turnsOf(stack [16]program.Caller) captured.Turns {
+	return program.PerJob(p.Context(), stack, func() (turns captured.Turns) {
 		for _, call := range stack {
 			if call != 0 {
 				file, line := call.Position()
 				turns = max(turns, p.sourceFile(file).TurnsAt(line))
 			}
 		}
-		return turns == captured.Independent
+		return turns
 	})
 }
 

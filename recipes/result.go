@@ -182,6 +182,7 @@ func (p *Play) Result(s Step) (r Result, known bool) {
 		}
 		fact, known := p.known.Fact(h.Name, p.resultName(step))
 		if !known {
+			p.noteWait()
 			p.need(Need{Host: h.Host, Name: step.options.name, All: true})
 			return Result{}, false
 		}

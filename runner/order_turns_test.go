@@ -101,6 +101,32 @@ func TestLongLoopOverAMapRunsEachTurnWhole(t *testing.T) {
 	}
 }
 
+// A step with the key "api" has no word that one with "api-v2" lacks.
+func TestKeysThatShareTheirWordsRunOnceEach(t *testing.T) {
+	t.Parallel()
+	random := soak.Random(t)
+	for range soak.Cases(4, 40) {
+		l := items{lab: newLab(t, "a")}
+		var mu sync.Mutex
+		l.names = func() []string {
+			mu.Lock()
+			defer mu.Unlock()
+			names := []string{"api", "api-v2", "log", "tee", "v2"}
+			random.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
+			return names
+		}
+		l.viaFile(runner.Options{}, func(p *recipes.Play) error {
+			for _, name := range l.names() {
+				if _, known := p.Result(l.jobStage(p, "s", name)); !known {
+					return nil
+				}
+			}
+			return nil
+		})
+		l.expectTurns("NAME")
+	}
+}
+
 func TestPlanWithOneTurnOfALoopOverAMapIsApplied(t *testing.T) {
 	t.Parallel()
 	l := newItems(t, 6)
@@ -207,7 +233,8 @@ func TestOnlyIndependentTurnsAreSkipped(t *testing.T) {
 			}
 		}},
 		"a position": {build: func(l items, p *recipes.Play) {
-			for i, name := range l.names() {
+			for _, name := range l.names() {
+				i := len(p.Stages)
 				if _, known := p.Result(l.jobStage(p, name, name)); !known {
 					return
 				}
@@ -215,7 +242,8 @@ func TestOnlyIndependentTurnsAreSkipped(t *testing.T) {
 			}
 		}},
 		"a position in After": {build: func(l items, p *recipes.Play) {
-			for i, name := range l.names() {
+			for _, name := range l.names() {
+				i := len(p.Stages)
 				if _, known := p.Result(l.jobStage(p, name, name)); !known {
 					return
 				}
@@ -251,6 +279,61 @@ func TestOnlyIndependentTurnsAreSkipped(t *testing.T) {
 	}
 }
 
+// The source does not show that a turn leaves a value in the environment.
+func TestRunFailsIfSkippedTurnsProveToMatter(t *testing.T) {
+	t.Setenv("BROKEN", "")
+	l := items{lab: newLab(t, "a")}
+	inOrder := skipping(l.lab)
+	var builds atomic.Int64
+	_, err := l.apply(t.Context(), runner.Options{}, func(p *recipes.Play) error {
+		p.AddError(os.Setenv("BROKEN", ""))
+		names := inOrder()
+		if strings.HasSuffix(l.read("a", "log"), "d\n") && builds.Add(1)%3 == 0 {
+			names = []string{"b", "c", "a", "d"}
+		}
+		for _, name := range names {
+			r, known := p.Result(l.jobStage(p, name, name))
+			if !known {
+				return nil
+			}
+			if name == "c" && os.Getenv("BROKEN") == "" {
+				p.Stage("promote", l.host, adding(file.Content{Path: l.file("promoted")}))
+			}
+			if r.Stdout == "a\n" {
+				p.AddError(os.Setenv("BROKEN", "yes"))
+			}
+		}
+		return nil
+	})
+	if !strings.Contains(fmt.Sprint(err), "depend on their order") {
+		t.Errorf("error: %v", err)
+	}
+}
+
+func TestTurnWithoutAResultRunsOnce(t *testing.T) {
+	t.Parallel()
+	l := items{lab: newLab(t, "a")}
+	orders := [][]string{{"c", "static", "d"}, {"a", "c", "static", "d"}, {"b", "c", "static", "d"}, {"static", "c", "d"}, {"a", "c", "d"}, {"b", "c", "d"}, {"c", "d"}}
+	var builds atomic.Int64
+	l.succeeds(false, func(p *recipes.Play) error {
+		names := []string{"static", "a", "b", "c", "d"}
+		if l.read("a", "log") == "static\na\nb\nc\n" {
+			names = orders[builds.Add(1)%int64(len(orders))]
+		}
+		for _, name := range names {
+			step := l.jobStage(p, name, name)
+			if name == "static" {
+				continue
+			}
+			if _, known := p.Result(step); !known {
+				return nil
+			}
+		}
+		return nil
+	})
+	l.expectText(l.read("a", "log"), "static\na\nb\nc\nd\n")
+}
+
 func TestLoopOverAMapSendsTheFileThatEachTurnBuilds(t *testing.T) {
 	t.Parallel()
 	for _, count := range []int{2, 3, 10} {
@@ -262,7 +345,7 @@ func TestLoopOverAMapSendsTheFileThatEachTurnBuilds(t *testing.T) {
 			}
 			l.succeeds(false, func(p *recipes.Play) error {
 				for _, name := range l.names() {
-					built := l.file(name+".built")
+					built := l.file(name + ".built")
 					p.Stage("build "+name, []inventory.Host{recipes.ControlNode(p.Inventory)}, asRole(func(h *recipes.Host) {
 						h.Do(command.Run{Name: "build", Script: sh.Cmd("printf", "new") + " >" + sh.Word(built)})
 					}))

@@ -60,6 +60,8 @@ type Outline struct {
 
 	Gap Gap
 
+	MayWaitInLoop func() bool // reports whether the build may have asked for its first unknown result in a loop
+
 	Timeline Timeline
 	Callers  map[Caller]bool // that have added a stage, or a Go role's task in YAML
 
@@ -126,6 +128,7 @@ func OutlineOf(ctx context.Context) *Outline {
 			HasUserCode:      func() bool { return false },
 			HasSource:        func() bool { return false },
 			ListsFiles:       func() bool { return false },
+			MayWaitInLoop:    func() bool { return false },
 			Overwrites:       func() bool { return false },
 			ListsDirectories: func() bool { return false },
 			Caches:           func() []cachedfile.Cache { return nil },

@@ -124,7 +124,7 @@ func (l *Loop) Add(steps []Step) {
 		l.seen = map[use]bool{}
 	}
 	known := len(l.seen)
-	maps.Copy(l.seen, usesOf(timelessSteps(steps)))
+	maps.Copy(l.seen, itemUsesOf(steps))
 	l.builds++
 	if len(l.seen) > known {
 		l.novel++
@@ -147,14 +147,23 @@ func (l *Loop) Lost(then, now, rest []Step) (lost, seen bool) {
 	for _, s := range rest {
 		goesOn[s.origin()] = true
 	}
-	kept := usesOf(timelessSteps(now))
-	for u := range usesOf(timelessSteps(then)) {
+	kept := itemUsesOf(now)
+	for u := range itemUsesOf(then) {
 		if goesOn[u.origin] && !kept[u] {
 			lost = true
 			seen = seen || l.seen[u]
 		}
 	}
 	return lost, seen
+}
+
+// itemUsesOf also has each step as a whole, since an item such as "api" may have no word that "api-v2" lacks.
+func itemUsesOf(steps []Step) map[use]bool {
+	uses := usesOf(timelessSteps(steps))
+	for _, s := range steps {
+		uses[use{s.origin(), s.shape().Sum()}] = true
+	}
+	return uses
 }
 
 func timelessSteps(steps []Step) []Step {

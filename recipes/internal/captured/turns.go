@@ -2,6 +2,7 @@ package captured
 
 import (
 	"go/ast"
+	"go/token"
 	"slices"
 )
 
@@ -10,7 +11,7 @@ type Turns int
 
 const (
 	NoLoop      Turns = iota
-	Independent       // no turn sets anything that another can read
+	Independent       // each has all its turns, which know no position and set nothing that another reads
 	MayDepend         // the source does not show that
 )
 
@@ -36,118 +37,90 @@ func (f *File) TurnsAt(line int) Turns {
 		case *ast.ForStmt:
 			turns = MayDepend
 		case *ast.RangeStmt:
-			t := turn{File: f, loop: n, seen: map[*ast.BlockStmt]bool{}}
-			turns = max(turns, Independent)
-			if !t.keepsNothing(&ast.FuncLit{Type: &ast.FuncType{Params: &ast.FieldList{}}, Body: n.Body}, around[1]) {
-				turns = MayDepend
-			}
+			turns = max(turns, f.turnsOf(n, around[1]))
 		}
 		return true
 	})
 	return turns
 }
 
-// turn reads the body of a loop, and the functions of its package that it calls.
-type turn struct {
-	*File
-	loop *ast.RangeStmt
-	seen map[*ast.BlockStmt]bool
+func (f *File) turnsOf(loop *ast.RangeStmt, declaration ast.Node) Turns {
+	mayHaveIndex := loop.Key != nil && nameOf(loop.Key) != "_" && !f.isMap(loop.X, declaration)
+	if mayHaveIndex || mayBreak(loop.Body) {
+		return MayDepend
+	}
+	t := turn{File: f, loop: loop, seen: map[*ast.BlockStmt]bool{}}
+	if !t.keepsNothing(&ast.FuncLit{Type: &ast.FuncType{Params: &ast.FieldList{}}, Body: loop.Body}, declaration) {
+		return MayDepend
+	}
+	for _, role := range declarationsOf(&ast.SelectorExpr{Sel: ast.NewIdent("On")}, f.filesWith(") On(")...) { // hrun calls them
+		if !t.keepsNothing(&ast.FuncLit{Type: role.Type, Body: role.Body}, role) {
+			return MayDepend
+		}
+	}
+	return Independent
 }
 
-// keepsNothing reports whether a function sets only its own variables, or collects values for after the loop.
-func (t turn) keepsNothing(fn *ast.FuncLit, declaration ast.Node) bool {
-	if t.seen[fn.Body] {
+func mayBreak(code ast.Node) bool {
+	for n := range ast.Preorder(code) {
+		if s, ok := n.(*ast.BranchStmt); ok && (s.Tok == token.BREAK || s.Label != nil) {
+			return true
+		}
+	}
+	return false
+}
+
+// isMap reports whether the package shows that an expression is a map, or an iterator over one.
+func (f *File) isMap(e ast.Expr, declaration ast.Node) bool {
+	switch e := e.(type) {
+	case *ast.MapType:
 		return true
-	}
-	t.seen[fn.Body] = true
-	own := declaredIn(fn)
-	if fn.Body == t.loop.Body {
-		own[nameOf(t.loop.Key)] = true
-		own[nameOf(t.loop.Value)] = true
-	}
-	builders := buildersIn(declaration)
-	isOuter := func(e ast.Expr) bool {
-		root := rootOf(withoutAddress(e))
-		isVariable := declaredIn(declaration)[root] || t.variables()[root]
-		return isVariable && !own[root] && !slices.Contains(builders, root)
-	}
-	for n := range ast.Preorder(fn.Body) {
-		for _, w := range writesOf(n) {
-			if !isOwnWrite(w.to, own, fn) && !t.onlyCollects(rootOf(w.to), declaration) {
-				return false
-			}
+	case *ast.CompositeLit:
+		return f.isMap(e.Type, declaration)
+	case *ast.CallExpr:
+		if callee := f.functionOf(e.Fun, declaration); callee != nil {
+			return callee.Type.Results.NumFields() == 1 && isMapType(callee.Type.Results.List[0].Type)
 		}
-		switch n := n.(type) {
-		case *ast.ExprStmt: // as in delete(pending, name)
-			call, isCall := n.X.(*ast.CallExpr)
-			if isCall && !slices.Contains(builders, receiverOfChain(call)) && t.functionOf(call.Fun, declaration) == nil && slices.ContainsFunc(call.Args, isOuter) {
-				return false
-			}
-		case *ast.CallExpr:
-			if slices.Contains(builders, receiverOfChain(n)) {
-				continue
-			}
-			callee, itsDeclaration := t.calleeOf(n.Fun, declaration)
-			if callee == nil && isOuter(n.Fun) || callee != nil && !t.keepsNothing(callee, itsDeclaration) {
-				return false
-			}
+		return rootOf(e.Fun) == "maps" || nameOf(e.Fun) == "make" && len(e.Args) > 0 && isMapType(e.Args[0])
+	case *ast.SelectorExpr:
+		var files []ast.Node
+		for _, file := range f.filesWith(e.Sel.Name) {
+			files = append(files, file)
 		}
+		return isDeclaredAsMap(e.Sel.Name, files...)
+	case *ast.Ident:
+		values := valuesOf(e.Name, declaration)
+		if len(values) == 1 && values[0] != nil && !isName(values[0]) {
+			return f.isMap(values[0], declaration)
+		}
+		return isDeclaredAsMap(e.Name, declaration)
 	}
-	return true
+	return false
 }
 
-// isOwnWrite reports whether a function sets one of its variables, a part of a value that it has made, or a
-// setting of a stage that it has added.
-func isOwnWrite(e ast.Expr, own map[string]bool, fn *ast.FuncLit) bool {
-	root := rootOf(e)
-	_, whole := e.(*ast.Ident)
-	_, literal := e.(*ast.CompositeLit)
-	values := slices.DeleteFunc(valuesOf(root, fn), addsStage)
-	return literal || root == "_" || addsStage(e) || own[root] && (whole || len(valuesOf(root, fn)) > 0 && isNew(values))
+func isName(e ast.Expr) bool {
+	_, is := e.(*ast.Ident)
+	return is
 }
 
-// addsStage is true for p.Stage(name, hosts), and for a field of that.
-func addsStage(e ast.Expr) bool {
-	if field, ok := e.(*ast.SelectorExpr); ok {
-		e = field.X
-	}
-	call, isCall := e.(*ast.CallExpr)
-	return isCall && slices.Contains([]string{"Stage", "StageOnce", "StageReadOnly"}, nameOf(call.Fun))
+func isMapType(e ast.Expr) bool {
+	_, is := e.(*ast.MapType)
+	return is
 }
 
-// onlyCollects reports whether a variable of the loop's function starts with a new value, and is only added to until
-// the loop has ended.
-func (t turn) onlyCollects(name string, declaration ast.Node) bool {
-	values := valuesOf(name, declaration)
-	hasLoop := declaration.Pos() <= t.loop.Pos() && t.loop.End() <= declaration.End()
-	if !hasLoop || len(values) == 0 || !isNew(values[:1]) {
-		return false
-	}
-	others := 0
-	for n := range ast.Preorder(declaration) {
-		if n.Pos() >= t.loop.End() {
-			break
+// isDeclaredAsMap reports whether some code has fields, parameters or variables of a name, and all are maps.
+func isDeclaredAsMap(name string, all ...ast.Node) bool {
+	var types []ast.Expr
+	hasName := func(id *ast.Ident) bool { return id.Name == name }
+	for _, code := range all {
+		for n := range ast.Preorder(code) {
+			if field, ok := n.(*ast.Field); ok && slices.ContainsFunc(field.Names, hasName) {
+				types = append(types, field.Type)
+			}
+			if variable, ok := n.(*ast.ValueSpec); ok && slices.ContainsFunc(variable.Names, hasName) {
+				types = append(types, variable.Type)
+			}
 		}
-		if id, ok := n.(*ast.Ident); ok && id.Name == name {
-			others++
-		}
-		others -= collectingMentions(n, name)
 	}
-	return others == 1 // its declaration
-}
-
-// collectingMentions counts those of a variable in statements such as all[key] = v and all = append(all, v).
-func collectingMentions(n ast.Node, name string) int {
-	s, ok := n.(*ast.AssignStmt)
-	if !ok || len(s.Lhs) != 1 || rootOf(s.Lhs[0]) != name {
-		return 0
-	}
-	if isElement(s.Lhs[0]) {
-		return 1
-	}
-	call, isCall := s.Rhs[0].(*ast.CallExpr)
-	if isCall && nameOf(call.Fun) == "append" && nameOf(call.Args[0]) == name {
-		return 2
-	}
-	return 0
+	return len(types) > 0 && len(slices.DeleteFunc(types, isMapType)) == 0
 }

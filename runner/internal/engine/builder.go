@@ -49,6 +49,7 @@ type builder struct {
 	// See gaps.go.
 	lastResult program.AskedResult
 	hasGap     bool // in the latest build that could continue the run
+	afterGaps  past // that have run from builds with a gap, until other orders have confirmed them
 
 	unplanned map[string]bool // see [builder.asPlanned]
 

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/program"
@@ -12,9 +13,11 @@ import (
 // run. With many keys, hardly any build visits all the others first. So a build that only ends the latest turn can
 // continue the run too. It has a [program.Gap] for the turns that it has not reached, which gets their old stages.
 //
-// Invariant: the new stages of such a build do not depend on the earlier turns. The source shows that no variable
-// leads from one turn to the next, and gaps of two sizes show that a position does not matter. And the run only
-// succeeds through a later build without a gap, which has exactly the stages that have run.
+// That is only right if the turns are independent. The source has to show it, but that search goes by names. So the new
+// stages must also be the same for gaps of two sizes.
+//
+// Invariant: a run with a gap only succeeds through a later build without one that has exactly the stages that have
+// run, and only if complete builds in other orders agree with that.
 
 // gapsAfter is how many builds a run tries before it allows its first gap. That is enough for a map of eight keys.
 const gapsAfter = 50
@@ -75,17 +78,19 @@ func (p past) checkExact(start past) error {
 
 // gapEvidence is what the builds of one search have shown. The zero value has seen none.
 type gapEvidence struct {
-	stages map[string]bool // the sums of all that they have added
-	sizes  map[string]int  // of the first gap that some new stages have followed, by the sum of those
+	stages map[string]int // how often one of them has added a stage at most, by its sum
+	sizes  map[string]int // of the first gap that some new stages have followed, by the sum of those
 }
 
 // note takes the stages that a build has added itself.
 func (e *gapEvidence) note(stages past) {
 	if e.stages == nil {
-		e.stages, e.sizes = map[string]bool{}, map[string]int{}
+		e.stages, e.sizes = map[string]int{}, map[string]int{}
 	}
+	count := map[string]int{}
 	for _, sum := range stages.sums() {
-		e.stages[sum] = true
+		count[sum]++
+		e.stages[sum] = max(e.stages[sum], count[sum])
 	}
 }
 
@@ -97,13 +102,41 @@ func (e *gapEvidence) confirm(r rebuilt) bool {
 	if !asksAgain || hidesWork || usesTwin(slices.Concat(r.start, r.rest).steps()) {
 		return false
 	}
+	ran := r.start.sums()
+	runsAgain := func(sum string) bool { return slices.Contains(ran, sum) && e.stages[sum] < 2 }
+	if slices.ContainsFunc(r.rest.sums(), runsAgain) { // a turn that asks for no result may follow the gap
+		return false
+	}
 	sum := stepid.Sum(r.rest.sums()...)
 	size := program.OutlineOf(r.play.Context()).Gap.Len()
 	if e.sizes[sum] == 0 {
 		e.sizes[sum] = size
 	}
-	lacksStage := slices.ContainsFunc(r.start, func(s pastStage) bool { return !e.stages[s.sum()] })
+	lacksStage := slices.ContainsFunc(ran, func(sum string) bool { return e.stages[sum] == 0 })
 	return e.sizes[sum] != size && !lacksStage
+}
+
+// checkOtherOrders takes a build that has all results. It returns an error if another has more or fewer stages, or
+// lacks one that has followed a gap.
+func (s *search) checkOtherOrders(whole rebuilt) error {
+	const builds = 40
+	s.collected.Keep()
+	defer s.collected.Revert()
+	s.told.ByPosition = false
+	s.forbidGap()
+	for range builds {
+		play, err := s.build(s.facts)
+		if err != nil {
+			return err
+		}
+		stages := stagesOf(play, 0, len(play.Stages))
+		lacking, _ := s.afterGaps.without(stages)
+		if len(lacking) > 0 || len(stages) != len(whole.play.Stages) {
+			first := append(lacking, s.afterGaps...)[0]
+			return first.atLine(fmt.Errorf("stage %s is in a loop whose turns depend on their order, so some may have run with wrong values; sort the keys of the map", first.name))
+		}
+	}
+	return nil
 }
 
 // usesTwin reports whether a recipe asks for the result of one of several identical steps. Only their order tells

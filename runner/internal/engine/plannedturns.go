@@ -24,7 +24,7 @@ func (b *builder) asPlanned(ctx context.Context, build func() (*recipes.Play, er
 			return play, err
 		}
 		order := program.BuildOf(play.Context()).Order
-		if order == nil {
+		if order == nil || !b.past.startsExactly(play) { // further builds may find the right order
 			return play, nil
 		}
 		scope := stepid.SumOfSet(b.past.sums())
@@ -33,11 +33,15 @@ func (b *builder) asPlanned(ctx context.Context, build func() (*recipes.Play, er
 			return play, nil
 		}
 		loop.Add([]stepid.Step{awaited})
-		if loop.WouldHaveRepeated() || time.Now().After(end) || ctx.Err() != nil {
+		if !program.OutlineOf(play.Context()).MayWaitInLoop() || loop.WouldHaveRepeated() || time.Now().After(end) || ctx.Err() != nil {
 			b.unplanned[scope] = true
 			return play, nil
 		}
 	}
+}
+
+func (p past) startsExactly(play *recipes.Play) bool {
+	return len(play.Stages) >= len(p) && p.checkExact(stagesOf(play, 0, len(p))) == nil
 }
 
 // awaitedStep returns the step whose result a play needs first, unless the play also needs a fact.

@@ -94,7 +94,11 @@ func (b *builder) notePast() {
 	if len(b.past) >= len(b.done) {
 		return
 	}
-	b.past = append(b.past, stagesOf(b.last, len(b.past), len(b.done))...)
+	latest := stagesOf(b.last, len(b.past), len(b.done))
+	b.past = append(b.past, latest...)
+	if program.OutlineOf(b.last.Context()).Gap.Len() > 0 {
+		b.afterGaps = append(b.afterGaps, latest...)
+	}
 	maps.Insert(b.answers, program.OutlineOf(b.last.Context()).Answers.Range)
 	b.told = program.Past{Stages: len(b.past), Prints: map[string][]stepid.Print{}}
 	listed := slices.DeleteFunc(b.past.steps(), func(s stepid.Step) bool { return s.Stage == "" }) // not those around a rolling update
@@ -249,8 +253,12 @@ func (s pastStage) lines() map[string]bool {
 }
 
 func (s pastStage) missing() error {
-	err := fmt.Errorf("stage %s has run, but a later Build has dropped or moved it; %s; "+
-		"if the stage depends on a fact or a local file, always add it, and make its tasks conditional", s.name, steadyHint)
+	return s.atLine(fmt.Errorf("stage %s has run, but a later Build has dropped or moved it; %s; "+
+		"if the stage depends on a fact or a local file, always add it, and make its tasks conditional", s.name, steadyHint))
+}
+
+// atLine adds the line of the stage's first step to an error.
+func (s pastStage) atLine(err error) error {
 	if len(s.steps) == 0 || s.steps[0].Line == "" {
 		return err
 	}

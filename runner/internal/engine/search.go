@@ -31,13 +31,21 @@ func (b *builder) rebuildTime() time.Duration {
 	return cmp.Or(b.run.engine.Timing.Rebuilds, maxRebuildTime)
 }
 
-// find is like findAny, and follows a saved plan.
+// find is like findAny, but follows a saved plan, and confirms earlier gaps once it can.
 func (s *search) find(ctx context.Context) (found rebuilt, err error) {
 	_, err = s.asPlanned(ctx, func() (*recipes.Play, error) {
 		found, err = s.findAny(ctx)
 		return found.play, err
 	})
-	return found, err
+	if err != nil || len(s.afterGaps) == 0 || len(found.play.Needs()) > 0 {
+		return found, err
+	}
+	err = s.checkOtherOrders(found)
+	if err != nil {
+		return found, err
+	}
+	s.afterGaps = nil
+	return s.find(ctx) // the running build has to be the latest
 }
 
 // findAny tries two ways in turn. Steps are known by their content, in any order; or by their positions, with any
