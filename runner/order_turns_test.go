@@ -283,13 +283,16 @@ func TestOnlyIndependentTurnsAreSkipped(t *testing.T) {
 func TestRunFailsIfSkippedTurnsProveToMatter(t *testing.T) {
 	t.Setenv("BROKEN", "")
 	l := items{lab: newLab(t, "a")}
-	inOrder := skipping(l.lab)
+	orders := map[string][][]string{ // by the log
+		"a\nb\nc\n":    {{"c", "d"}, {"b", "c", "d"}, {"a", "d"}},
+		"a\nb\nc\nd\n": {{"a", "b", "c", "d"}, {"b", "c", "a", "d"}, {"b", "c", "a", "d"}},
+	}
 	var builds atomic.Int64
 	_, err := l.apply(t.Context(), runner.Options{}, func(p *recipes.Play) error {
 		p.AddError(os.Setenv("BROKEN", ""))
-		names := inOrder()
-		if strings.HasSuffix(l.read("a", "log"), "d\n") && builds.Add(1)%3 == 0 {
-			names = []string{"b", "c", "a", "d"}
+		names := []string{"a", "b", "c", "d"}
+		if others := orders[l.read("a", "log")]; others != nil {
+			names = others[builds.Add(1)%3]
 		}
 		for _, name := range names {
 			r, known := p.Result(l.jobStage(p, name, name))

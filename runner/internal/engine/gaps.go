@@ -14,7 +14,7 @@ import (
 // continue the run too. It has a [program.Gap] for the turns that it has not reached, which gets their old stages.
 //
 // That is only right if the turns are independent. The source has to show it, but that search goes by names. So the new
-// stages must also be the same for gaps of two sizes.
+// stages are also compared after other gaps.
 //
 // Invariant: a run with a gap only succeeds through a later build without one that has exactly the stages that have
 // run, and only if complete builds in other orders agree with that.
@@ -78,42 +78,62 @@ func (p past) checkExact(start past) error {
 
 // gapEvidence is what the builds of one search have shown. The zero value has seen none.
 type gapEvidence struct {
-	stages map[string]int // how often one of them has added a stage at most, by its sum
-	sizes  map[string]int // of the first gap that some new stages have followed, by the sum of those
+	builds  int
+	anyGap  bool                    // one of them has had a gap, filled or not
+	stages  map[string]int          // how often one of them has added a stage at most, by its sum
+	rests   map[string]restAfterGap // by the sum of their last stage
+	refuted bool                    // two of those have differed
 }
 
-// note takes the stages that a build has added itself.
-func (e *gapEvidence) note(stages past) {
-	if e.stages == nil {
-		e.stages, e.sizes = map[string]int{}, map[string]int{}
+// restAfterGap describes the new stages of a build.
+type restAfterGap struct {
+	sum     string
+	gapSize int
+}
+
+func (e *gapEvidence) note(r rebuilt) {
+	if e.builds == 0 {
+		e.stages, e.rests = map[string]int{}, map[string]restAfterGap{}
 	}
+	e.builds++
+	e.anyGap = e.anyGap || r.gap().Len() > 0
 	count := map[string]int{}
-	for _, sum := range stages.sums() {
+	for _, sum := range r.ownStages().sums() {
 		count[sum]++
 		e.stages[sum] = max(e.stages[sum], count[sum])
 	}
 }
 
-// confirm takes a build whose gap is filled, after note, and reports whether it can continue the run. Each stage that
-// has run must have been built again, since a turn that has other content by now would pass for a new one.
+// confirm takes a build whose gap is filled, after note, and reports whether it can continue the run.
 func (e *gapEvidence) confirm(r rebuilt) bool {
 	asksAgain := slices.ContainsFunc(r.play.Needs(), func(n recipes.Need) bool { return program.IsResult(n.Name) })
 	hidesWork := slices.ContainsFunc(r.rest.steps(), isLate)
 	if !asksAgain || hidesWork || usesTwin(slices.Concat(r.start, r.rest).steps()) {
 		return false
 	}
-	ran := r.start.sums()
+	ran, rest := r.start.sums(), r.rest.sums()
 	runsAgain := func(sum string) bool { return slices.Contains(ran, sum) && e.stages[sum] < 2 }
-	if slices.ContainsFunc(r.rest.sums(), runsAgain) { // a turn that asks for no result may follow the gap
+	if slices.ContainsFunc(rest, runsAgain) { // a turn that asks for no result may follow the gap
 		return false
 	}
-	sum := stepid.Sum(r.rest.sums()...)
-	size := program.OutlineOf(r.play.Context()).Gap.Len()
-	if e.sizes[sum] == 0 {
-		e.sizes[sum] = size
-	}
+	agrees := len(rest) == 0 || e.agrees(rest, r.gap().Len())
+	// A turn that has other content by now would pass for a new one.
 	lacksStage := slices.ContainsFunc(ran, func(sum string) bool { return e.stages[sum] == 0 })
-	return e.sizes[sum] != size && !lacksStage
+	return agrees && !lacksStage
+}
+
+// agrees reports whether some new stages were the same after a gap of another size. A map has few likely orders,
+// so there may be no such gap. It is then enough that many builds have shown no difference.
+func (e *gapEvidence) agrees(rest []string, gapSize int) bool {
+	const manyBuilds = 200
+	last, now := rest[len(rest)-1], restAfterGap{stepid.Sum(rest...), gapSize}
+	first, seen := e.rests[last]
+	if !seen {
+		e.rests[last] = now
+		first = now
+	}
+	e.refuted = e.refuted || first.sum != now.sum
+	return !e.refuted && (first.gapSize != gapSize || e.builds >= manyBuilds)
 }
 
 // checkOtherOrders takes a build that has all results. It returns an error if another has more or fewer stages, or

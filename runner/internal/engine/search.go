@@ -62,7 +62,7 @@ func (s *search) findAny(ctx context.Context) (rebuilt, error) {
 		}
 		failure = cmp.Or(failure, err) // it may come from the result of another step
 		if err == nil {
-			s.gaps.note(r.ownStages())
+			s.gaps.note(r)
 			err = s.check(r)
 			if err == nil {
 				s.hasGap = r.filled
@@ -82,22 +82,21 @@ func (s *search) findAny(ctx context.Context) (rebuilt, error) {
 	return rebuilt{}, cmp.Or(ctx.Err(), errors.Join(failure, mismatch), s.past[0].missing())
 }
 
-// chooseWay prepares the build with a number. A gap spoils most builds that would continue the run without one, so
-// only some may have it until one has been of use.
+// chooseWay prepares the build with a number. A gap spoils some builds that would continue the run without one, so
+// not all may have it.
 func (s *search) chooseWay(build int) {
 	s.told.ByPosition = s.told.ByPosition && !s.findsGaps()
 	s.told.LastResult = program.AskedResult{}
-	triesGap := (s.hasGap || build >= gapsAfter) && build%3 == 0
-	if !s.told.ByPosition && (triesGap || s.findsGaps()) {
+	if !s.told.ByPosition && (s.hasGap || build >= gapsAfter) && build%5 != 0 {
 		s.told.LastResult = s.lastResult
 	}
 }
 
-// findsGaps reports whether the builds differ as those of a loop over a map do, and one has had a usable gap.
-func (s *search) findsGaps() bool { return len(s.gaps.sizes) > 0 && s.loop.Varies() }
+// findsGaps reports whether the builds differ as those of a loop over a map do, and one has had a gap.
+func (s *search) findsGaps() bool { return s.gaps.anyGap && s.loop.Varies() }
 
 func (s *search) maxBuilds() int {
-	if s.hasGap || s.findsGaps() {
+	if (s.hasGap || s.findsGaps()) && !s.gaps.refuted {
 		return maxWithGaps
 	}
 	return maxRebuilds
@@ -151,6 +150,7 @@ func (r rebuilt) ownStages() past {
 	if !r.filled {
 		return stages
 	}
-	gap := program.OutlineOf(r.play.Context()).Gap
-	return slices.Delete(stages, gap.From, gap.To)
+	return slices.Delete(stages, r.gap().From, r.gap().To)
 }
+
+func (r rebuilt) gap() program.Gap { return program.OutlineOf(r.play.Context()).Gap }
