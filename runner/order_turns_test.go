@@ -1,6 +1,7 @@
 package runner_test
 
 import (
+	"crypto/rand"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -125,6 +126,25 @@ func TestKeysThatShareTheirWordsRunOnceEach(t *testing.T) {
 		})
 		l.expectTurns("NAME")
 	}
+}
+
+func TestSmallMapWithARandomValueInEachTurn(t *testing.T) {
+	t.Parallel()
+	l := newItems(t, 3)
+	l.succeeds(false, func(p *recipes.Play) error {
+		for _, name := range l.names() {
+			var step recipes.Step
+			p.Stage("s", l.host, asRole(func(h *recipes.Host) {
+				h.Do(command.Read{Name: "token", Script: sh.Cmd("true", rand.Text())})
+				step = h.Task(l.job(name))
+			}))
+			if _, known := p.Result(step); !known {
+				return nil
+			}
+		}
+		return nil
+	})
+	l.expectTurns("NAME")
 }
 
 func TestPlanWithOneTurnOfALoopOverAMapIsApplied(t *testing.T) {

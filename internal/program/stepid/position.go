@@ -157,11 +157,11 @@ func (l *Loop) Lost(then, now, rest []Step) (lost, seen bool) {
 	return lost, seen
 }
 
-// itemUsesOf also has each step as a whole, since an item such as "api" may have no word that "api-v2" lacks.
+// itemUsesOf also has all words of a step together, since an item such as "api" has no word that "api-v2" lacks.
 func itemUsesOf(steps []Step) map[use]bool {
 	uses := usesOf(timelessSteps(steps))
 	for _, s := range steps {
-		uses[use{s.origin(), s.shape().Sum()}] = true
+		uses[use{s.origin(), SumOfSet(s.shape().values())}] = true
 	}
 	return uses
 }

@@ -16,6 +16,14 @@ func TestLoopMissesAnItemWhoseWordsAnotherHas(t *testing.T) {
 	}
 }
 
+func TestLoopIgnoresTheOrderOfWords(t *testing.T) {
+	turn := func(text string) []Step { return []Step{{Host: "a", Line: "loop.go:9", Content: Of(text)}} }
+	var loop Loop
+	if lost, _ := loop.Lost(turn("A=1 B=2 deploy api"), turn("B=2 A=1 deploy api"), turn("deploy web")); lost {
+		t.Error("the item is lost")
+	}
+}
+
 func TestLoopWaitsLongerForTheItemsOfALargeMap(t *testing.T) {
 	for items, want := range map[int]int{1: 100, 30: 300, 5000: 100} {
 		var loop Loop

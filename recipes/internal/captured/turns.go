@@ -73,10 +73,8 @@ func mayBreak(code ast.Node) bool {
 // isMap reports whether the package shows that an expression is a map, or an iterator over one.
 func (f *File) isMap(e ast.Expr, declaration ast.Node) bool {
 	switch e := e.(type) {
-	case *ast.MapType:
-		return true
 	case *ast.CompositeLit:
-		return f.isMap(e.Type, declaration)
+		return isMapType(e.Type)
 	case *ast.CallExpr:
 		if callee := f.functionOf(e.Fun, declaration); callee != nil {
 			return callee.Type.Results.NumFields() == 1 && isMapType(callee.Type.Results.List[0].Type)

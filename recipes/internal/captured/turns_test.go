@@ -94,6 +94,8 @@ func TestLoopsAroundALine(t *testing.T) {
 		"func f(p *Play) { for i, k := range slices.Collect(maps.Keys(all)) {@} }":           MayDepend,
 		"func f(p *Play, all []string) { for i := range all {@} }":                           MayDepend,
 		"func f(p *Play) { for i := range r.Names {@} }; type Recipe struct { Names []int }": MayDepend,
+		"func f(p *Play) { all := all{}; for i := range all {@} }":                           MayDepend,
+		"func f(p *Play) { all := map[int]int{}; for k := range all {@} }":                   Independent,
 		"func f(p *Play) { a := b; b := a; for i := range a {@} }":                           MayDepend,
 	} {
 		source = strings.Replace(source, "@", call, 1)

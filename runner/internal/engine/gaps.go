@@ -16,8 +16,8 @@ import (
 // That is only right if the turns are independent. The source has to show it, but that search goes by names. So the new
 // stages are also compared after other gaps.
 //
-// Invariant: a run with a gap only succeeds through a later build without one that has exactly the stages that have
-// run, and only if complete builds in other orders agree with that.
+// Invariant: an apply that has had a gap only succeeds through a later build without one that has exactly the stages
+// that have run, and only if complete builds in other orders agree with that.
 
 // gapsAfter is how many builds a run tries before it allows its first gap. That is enough for a map of eight keys.
 const gapsAfter = 50
@@ -79,7 +79,8 @@ func (p past) checkExact(start past) error {
 // gapEvidence is what the builds of one search have shown. The zero value has seen none.
 type gapEvidence struct {
 	builds  int
-	anyGap  bool                    // one of them has had a gap, filled or not
+	anyGap  bool                    // one of them has had a gap
+	filled  bool                    // one of those was filled
 	stages  map[string]int          // how often one of them has added a stage at most, by its sum
 	rests   map[string]restAfterGap // by the sum of their last stage
 	refuted bool                    // two of those have differed
@@ -97,6 +98,7 @@ func (e *gapEvidence) note(r rebuilt) {
 	}
 	e.builds++
 	e.anyGap = e.anyGap || r.gap().Len() > 0
+	e.filled = e.filled || r.filled
 	count := map[string]int{}
 	for _, sum := range r.ownStages().sums() {
 		count[sum]++

@@ -85,18 +85,16 @@ func (s *search) findAny(ctx context.Context) (rebuilt, error) {
 // chooseWay prepares the build with a number. A gap spoils some builds that would continue the run without one, so
 // not all may have it.
 func (s *search) chooseWay(build int) {
-	s.told.ByPosition = s.told.ByPosition && !s.findsGaps()
+	s.told.ByPosition = s.told.ByPosition && !s.gaps.filled // that shows that no stage is random
 	s.told.LastResult = program.AskedResult{}
 	if !s.told.ByPosition && (s.hasGap || build >= gapsAfter) && build%5 != 0 {
 		s.told.LastResult = s.lastResult
 	}
 }
 
-// findsGaps reports whether the builds differ as those of a loop over a map do, and one has had a gap.
-func (s *search) findsGaps() bool { return s.gaps.anyGap && s.loop.Varies() }
-
 func (s *search) maxBuilds() int {
-	if (s.hasGap || s.findsGaps()) && !s.gaps.refuted {
+	mayFindGap := s.hasGap || s.gaps.anyGap && s.loop.Varies()
+	if mayFindGap && !s.gaps.refuted {
 		return maxWithGaps
 	}
 	return maxRebuilds
