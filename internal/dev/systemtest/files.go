@@ -134,10 +134,17 @@ func (l Listing) times(path string) (text string) {
 		}
 	}
 	show("mtime", status.Mtim)
-	if status.Mode&unix.S_IFMT == unix.S_IFREG { // tools differ in which directories they read
+	isRegular := status.Mode&unix.S_IFMT == unix.S_IFREG // tools differ in which directories they read
+	if isRegular && !isFromSkeleton(path) {
 		show("atime", status.Atim)
 	}
 	return text
+}
+
+// isFromSkeleton reports whether useradd may have copied a file, along with the time at which the system last read it.
+func isFromSkeleton(path string) bool {
+	_, err := os.Lstat(filepath.Join("/etc/skel", filepath.Base(path)))
+	return err == nil
 }
 
 // content returns a link's target, a short text, or else a digest. Archives hold times, and so have none.
