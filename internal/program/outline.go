@@ -172,7 +172,7 @@ type AskedResult struct {
 
 // Gap is a range of empty stages. A build adds them if it gets [Past.LastResult] after fewer stages than have run by
 // then, as in a loop over a map that it visits in another order. It does so only if the source shows that the turns of
-// that loop are independent. The zero value is no gap.
+// that loop are independent. The zero value is an empty range.
 type Gap struct{ From, To int }
 
 // Len returns the number of stages.

@@ -142,7 +142,7 @@ func (s scope) mayAlterShared(call *ast.CallExpr) bool {
 		return s.mayShare(call.Fun)
 	case slices.ContainsFunc(call.Args, func(e ast.Expr) bool { return s.isBuilder(nameOf(e)) }):
 		_, isMethod := call.Fun.(*ast.SelectorExpr)
-		return isMethod && s.mayShare(call.Fun) // a plain function is a role, which counts where it is passed
+		return isMethod && s.mayShare(call.Fun) // other code that gets the play or a host is assumed only to add work
 	}
 	return s.mayShare(call.Fun) || slices.ContainsFunc(call.Args, s.mayShare)
 }

@@ -11,7 +11,7 @@ type Turns int
 
 const (
 	NoLoop      Turns = iota
-	Independent       // each has all its turns, which know no position and set nothing that another reads
+	Independent       // no loop ends early or uses an index, and no turn sets what another reads
 	MayDepend         // the source does not show that
 )
 

@@ -85,7 +85,7 @@ func (s *search) findAny(ctx context.Context) (rebuilt, error) {
 // chooseWay prepares the build with a number. A gap spoils some builds that would continue the run without one, so
 // not all may have it.
 func (s *search) chooseWay(build int) {
-	s.told.ByPosition = s.told.ByPosition && !s.gaps.filled // that shows that no stage is random
+	s.told.ByPosition = s.told.ByPosition && !s.gaps.filled // a filled gap rules out random values
 	s.told.LastResult = program.AskedResult{}
 	if !s.told.ByPosition && (s.hasGap || build >= gapsAfter) && build%5 != 0 {
 		s.told.LastResult = s.lastResult
