@@ -33,7 +33,9 @@ func (b *builder) asPlanned(ctx context.Context, build func() (*recipes.Play, er
 			return play, nil
 		}
 		loop.Add([]stepid.Step{awaited})
-		if !program.OutlineOf(play.Context()).MayWaitInLoop() || loop.WouldHaveRepeated() || time.Now().After(end) || ctx.Err() != nil {
+		mayStillMatch := program.OutlineOf(play.Context()).MayWaitInLoop() && !loop.WouldHaveRepeated()
+		hasTime := time.Now().Before(end) && ctx.Err() == nil
+		if !mayStillMatch || !hasTime {
 			b.unplanned[scope] = true
 			return play, nil
 		}
