@@ -60,6 +60,7 @@ func (f Filter) build(ctx context.Context, known Facts, inv *inventory.Inventory
 	program.OutlineOf(p.ctx).Steps = p.outline
 	program.OutlineOf(p.ctx).AroundUpdates = p.aroundUpdates
 	program.OutlineOf(p.ctx).Tally = p.tally
+	program.OutlineOf(p.ctx).CheckNewNames = p.checkNewNames
 	program.OutlineOf(p.ctx).GrowingVariables = p.growingVariables
 	program.OutlineOf(p.ctx).Hides = p.hides
 	program.OutlineOf(p.ctx).AfterFuncs = p.afterFuncs

@@ -82,11 +82,7 @@ type Play struct {
 
 	expansion sync.Mutex // held while a function of [Host.After] runs
 	running   runningCalls
-
-	// A host identifies these by name alone. The keys are host and name.
-	handlers   map[[2]string]*Handler
-	rollings   map[[2]string]*Rolling
-	conditions map[[2]string]string // the place of the stage
+	names     sharedNames
 }
 
 // Context returns the context of the run, for a recipe that waits for something on the
@@ -173,7 +169,7 @@ func (p *Play) build(rs []Recipe) error {
 	}
 	p.fields = nil
 	p.warnOfSharedFields()
-	p.handlers, p.rollings = nil, nil // a recipe may have replaced handlers
+	p.names = sharedNames{} // a recipe may have replaced handlers
 	for _, s := range p.Stages {
 		p.check(s)
 	}

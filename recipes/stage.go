@@ -3,8 +3,6 @@ package recipes
 import (
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
 	"strconv"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
@@ -124,7 +122,9 @@ func (p *Play) checkHost(s *Stage, h *Host) {
 		h.addWork(func() error { return h.frame.Seal(p.hasAfter[h.Name]) })
 	}
 	h.checkHandlers()
-	p.know(h)
+	for _, err := range p.names.add(h) {
+		h.AddError(err)
+	}
 	if h.dropConsequences() && !program.BuildOf(p.Context()).Listing {
 		h.Work = nil // it has made-up values
 	}
@@ -152,38 +152,6 @@ func (p *Play) check(s *Stage) {
 		p.AddError(fmt.Errorf("stage %s: %w", s.Name, err))
 	}
 	p.checkRevealed(s)
-}
-
-// know records handlers and rolling updates across stages. A host identifies
-// them by name alone, so a name must mean the same in every stage.
-func (p *Play) know(h *Host) {
-	if p.handlers == nil {
-		p.handlers, p.rollings = map[[2]string]*Handler{}, map[[2]string]*Rolling{}
-		p.conditions = map[[2]string]string{}
-	}
-	for _, hd := range h.Handlers {
-		key := [2]string{h.Name, hd.Name}
-		if known, ok := p.handlers[key]; !ok || known == hd {
-			p.handlers[key] = hd
-		} else if !sameAction(known.Action, hd.Action) {
-			h.AddError(fmt.Errorf("another stage has a different handler called %q", hd.Name))
-		}
-	}
-	for _, name := range slices.Sorted(maps.Keys(h.conditions)) {
-		key := [2]string{h.Name, name}
-		if place, ok := p.conditions[key]; ok && place != h.place {
-			h.AddError(fmt.Errorf("%s: an earlier stage of this name has a task of this name with IfChanged; rename one", name))
-		}
-		p.conditions[key] = h.place
-	}
-	for _, r := range h.rollings() {
-		key := [2]string{h.Name, r.Name}
-		if known, ok := p.rollings[key]; !ok {
-			p.rollings[key] = r
-		} else if known != r && !known.equal(r) {
-			h.AddError(fmt.Errorf("another stage has a different rolling update called %q", r.Name))
-		}
-	}
 }
 
 // StageOnce adds a stage that runs only on the first of hosts that has not

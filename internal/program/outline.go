@@ -60,6 +60,10 @@ type Outline struct {
 
 	Gap Gap
 
+	// CheckNewNames repeats a check of the build once its gap is filled. It returns an error if a new stage has
+	// another handler, rolling update or conditional task under the name of an earlier one.
+	CheckNewNames func() error
+
 	MayWaitInLoop func() bool // reports whether the build may have asked for its first unknown result in a loop
 
 	Timeline Timeline
