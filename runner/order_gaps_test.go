@@ -71,6 +71,9 @@ func (r siteLoop) Build(p *recipes.Play) error {
 		var asked recipes.Step
 		p.Stage(r.title("ask", site), r.hosts[:1], recipes.RoleFunc(func(h *recipes.Host) error {
 			asked = h.Task(command.Run{Name: "ask", Script: sh.Cmd("echo", site)})
+			if r.IfChanged && !r.OneName {
+				h.Task(r.job(h.Name, "note", site)).IfChanged(asked)
+			}
 			return nil
 		}))
 		answer, known := p.Result(asked)

@@ -1,11 +1,13 @@
 package runner_test
 
 import (
+	"crypto/rand"
 	"fmt"
 	"os"
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
 	"github.com/hrun-dev/hrun/recipes/vars"
@@ -119,6 +121,151 @@ func TestRunFailsIfAReadWritesAFileOfItsOwnStage(t *testing.T) {
 	err := plainApply(a)
 	if !strings.Contains(fmt.Sprint(err), "is out of date") {
 		t.Errorf("error: %v", err)
+	}
+}
+
+// sendsAfter has the ways to write a file without reporting a change, for a host that then sends the file.
+func sendsAfter() map[string]func(*artifact, *recipes.Play, *recipes.Host) {
+	return map[string]func(*artifact, *recipes.Play, *recipes.Host){
+		"a read": func(a *artifact, _ *recipes.Play, h *recipes.Host) { h.Do(a.buildingRead()) },
+		"a delegated read": func(a *artifact, p *recipes.Play, h *recipes.Host) {
+			h.Task(a.buildingRead()).On(recipes.ControlNode(p.Inventory))
+		},
+	}
+}
+
+func TestRunFailsIfAReadWritesAFileBeforeAChange(t *testing.T) {
+	for name, write := range sendsAfter() {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+				return a.onWeb(p, func(h *recipes.Host) {
+					write(a, p, h)
+					h.Do(file.Content{Path: a.dir + "/out/app", Body: a.read("dist/app")}, a.run("touch restarted"))
+				})
+			})
+			a.write("dist/app", "old")
+			a.expectStaleOnce(a)
+		})
+	}
+}
+
+func TestRunFailsIfAReadOnTheControlNodeWritesAFileAfterAChange(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		p.Stage("build", []inventory.Host{recipes.ControlNode(p.Inventory)}, adding(
+			file.Directory{Path: a.dir + "/cache"}, a.buildingRead(), file.Content{Path: a.dir + "/out/app", Body: a.read("dist/app")}))
+		return nil
+	})
+	a.write("dist/app", "old")
+	a.expectStaleOnce(a)
+}
+
+// sameStagePublisher is like lookupPublisher, with one stage.
+type sameStagePublisher struct{ Page, Live string }
+
+func (r sameStagePublisher) Build(p *recipes.Play) error {
+	return p.On("web", asRole(func(h *recipes.Host) {
+		playbook.Task(h, `debug: {msg: "{{ lookup('pipe', script) }}"}`, vars.Named("script", "printf new >"+string(sh.Word(r.Page))))
+		h.Do(file.Content{Path: r.Live, Body: string(recipes.Must(os.ReadFile(r.Page)))})
+	}))
+}
+
+func TestRunFailsIfALookupWritesAFileBeforeAChange(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, nil)
+	a.write("dist/app", "old")
+	a.expectStaleOnce(sameStagePublisher{a.dir + "/dist/app", a.dir + "/out/app"})
+}
+
+func (a *artifact) expectStaleOnce(r recipes.Recipe) {
+	a.t.Helper()
+	_, err := a.client.Apply(a.t.Context(), r)
+	if !strings.Contains(fmt.Sprint(err), "is out of date") {
+		a.t.Errorf("the host has %q; error: %v", a.read("out/app"), err)
+	}
+	_, err = a.client.Apply(a.t.Context(), r)
+	if err != nil || a.read("out/app") != "new" {
+		a.t.Errorf("after the next run, the host has %q; error: %v", a.read("out/app"), err)
+	}
+}
+
+func TestFileThatAChangeWritesIsNotBlamedOnAnEarlierRead(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		p.Stage("renew", []inventory.Host{recipes.ControlNode(p.Inventory)}, adding(
+			command.Read{Name: "ask", Script: "sh -c date", Directory: a.dir},
+			file.Content{Path: a.dir + "/out/backup", Body: a.read("dist/app")},
+			a.run(`sh -c "printf new >dist/app"`)))
+		return nil
+	})
+	a.write("dist/app", "old")
+	err := plainApply(a)
+	if err != nil || a.read("out/backup") != "old" {
+		t.Errorf("the backup has %q; error: %v", a.read("out/backup"), err)
+	}
+}
+
+// hiddenPublisher reads a file whose path neither its source nor its script shows.
+type hiddenPublisher struct {
+	Dirs     map[string]string
+	Script   sh.Script
+	OneStage bool
+	Token    string // of the build that has run
+}
+
+func (r *hiddenPublisher) Build(p *recipes.Play) error {
+	r.Token = rand.Text()
+	read := command.Read{Name: "build", Script: r.Script, Directory: r.Dirs["empty"], Environment: map[string]string{"OUT": r.Dirs["site"]}}
+	page := string(recipes.Must(os.ReadFile(r.Dirs["site"] + "/dist/app")))
+	if !r.OneStage {
+		p.AddError(p.On("control", adding(read)))
+	}
+	return p.On("web", asRole(func(h *recipes.Host) {
+		if r.OneStage {
+			h.Do(read)
+		}
+		h.Do(file.Content{Path: r.Dirs["site"] + "/out/app", Body: page})
+		h.Do(command.Read{Name: "token", Script: sh.Cmd("echo", r.Token) + ` >"$OUT/token"`, Directory: read.Directory, Environment: read.Environment})
+	}))
+}
+
+func TestFileThatAReadWritesAtAnUnknownPathGetsAWarning(t *testing.T) {
+	for _, oneStage := range []bool{true, false} {
+		for script, warns := range map[sh.Script]bool{`printf new >"$OUT/dist/app"`: true, `sh -c 'ls "$OUT"'`: false} {
+			t.Run(fmt.Sprint(oneStage, warns), func(t *testing.T) {
+				t.Parallel()
+				a := newArtifact(t, nil)
+				a.write("dist/app", "old")
+				a.write("out/app", "old")
+				r := &hiddenPublisher{Dirs: map[string]string{"site": a.dir, "empty": t.TempDir()}, Script: script, OneStage: oneStage}
+				result, err := a.client.Apply(t.Context(), r)
+				if err != nil || strings.Contains(fmt.Sprint(result.Warnings), "may be out of date") != warns {
+					t.Errorf("warnings: %q; error: %v", result.Warnings, err)
+				}
+				if got := a.read("token"); got != r.Token+"\n" {
+					t.Errorf("the host has the token %q, but the recipe has %q", got, r.Token)
+				}
+			})
+		}
+	}
+}
+
+// The mode of a file changes its time too.
+func TestCounterAfterAReadAndAChangeOfMode(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		p.Stage("count", []inventory.Host{recipes.ControlNode(p.Inventory)}, adding(
+			file.Attributes{Path: a.dir + "/dist/key", Mode: 0o400},
+			command.Read{Name: "ask", Script: "sh -c date", Directory: a.dir},
+			file.Content{Path: a.dir + "/dist/count", Body: a.read("dist/count") + "x"}))
+		return nil
+	})
+	a.write("dist/key", "key")
+	a.write("dist/count", "x")
+	err := plainApply(a)
+	if err != nil || a.read("dist/count") != "xx" {
+		t.Errorf("the count is %q; error: %v", a.read("dist/count"), err)
 	}
 }
 

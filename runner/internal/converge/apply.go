@@ -39,6 +39,9 @@ func apply(ctx context.Context, h *Host, plans []plan, beyond []*item) (done int
 		h.applying.Store(h.items[id])
 		h.items[id].progress("")
 	}
+	if h.SharesKernel() {
+		h.fleet.local.reads.beforeChain(c.plans)
+	}
 	h.seen.touch() // now, because the results may never arrive
 	err = h.session.Do(ctx, b, c.handle)
 	if err != nil || c.failure != nil {

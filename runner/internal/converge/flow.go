@@ -157,11 +157,6 @@ func (d *driver) Login(in inventory.Host) {
 
 func (d *driver) Expire() { d.host.fleet.expire() }
 
-func (d *driver) LookupActed() {
-	d.Expire()
-	d.host.fleet.local.lookupActed.Store(true)
-}
-
 func (d *driver) Reviewed() bool { return d.host.fleet.reviewed() }
 
 func (d *driver) TaskTimeout() time.Duration { return d.host.fleet.cfg.TaskTimeout }

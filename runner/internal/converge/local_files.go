@@ -11,9 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
-	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
-	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 )
 
@@ -57,7 +55,7 @@ type localChanges struct {
 	count    atomic.Int64
 	byScript atomic.Bool // one of them has [LocalChange.Script]
 
-	lookupActed atomic.Bool // in this stage
+	reads localReads
 
 	watched bool // see [Fleet.WatchLocalTasks]
 
@@ -66,9 +64,8 @@ type localChanges struct {
 
 	mu       sync.Mutex
 	inStage  []LocalChange
-	reads    []LocalChange // see [Fleet.TakeLocalReads]
-	branches []*item       // taken in this stage
-	tasks    []LocalTask   // of this stage, if they are watched
+	branches []*item     // taken in this stage
+	tasks    []LocalTask // of this stage, if they are watched
 
 	// Check mode: the names of such changes in earlier stages, or "".
 	planned, forOthers, scriptForOthers string
@@ -106,34 +103,6 @@ func (it *item) asLocalChange() LocalChange {
 	c.forOthers = it.step.On != nil || program.IsAuxiliary(it.host.inventory)
 	return c
 }
-
-// noteLocalRead is called when the item is reported.
-func (it *item) noteLocalRead(r report.Result) {
-	read, isRead := innermost(it.task).(command.Read)
-	if !isRead || r == report.Skipped || it.host.machine() != controlNode {
-		return
-	}
-	c := it.asLocalChange()
-	c.task = command.Run{Name: read.Name, Script: read.Script, Directory: read.Directory}
-	if !c.MayWrite() {
-		return
-	}
-	l := &it.host.fleet.local
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.reads = append(l.reads, c)
-}
-
-// TakeLocalReads returns the read-only scripts that the last stage has run on the control node. They have the form
-// of changes, since the engine treats them as such if a file has been written.
-func (f *Fleet) TakeLocalReads() []LocalChange {
-	reads := f.local.reads
-	f.local.reads = nil
-	return reads
-}
-
-// TakeLookups reports whether a lookup of the last stage may have written files.
-func (f *Fleet) TakeLookups() bool { return f.local.lookupActed.Swap(false) }
 
 // LocalChanges implements [program.LocalWatcher].
 func (d *driver) LocalChanges() int64 { return d.host.fleet.local.count.Load() }

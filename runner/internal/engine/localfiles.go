@@ -29,13 +29,12 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 		return false, nil
 	}
 	c.changes, c.branches = c.run.fleet.TakeLocalChanges()
-	reads, lookups := c.run.fleet.TakeLocalReads(), c.run.fleet.TakeLookups()
+	reads := c.run.fleet.TakeLocalReads()
 	if c.run.fleet.Check() {
 		return false, nil
 	}
-	if len(c.changes) == 0 {
-		c.changes = c.unreportedChanges(reads, lookups)
-	}
+	unreported := c.unreportedChanges(reads)
+	c.noteUnreported(unreported, reads.Until)
 	if len(c.changes) > 0 {
 		c.watchWrites()
 		c.saved.NoteChange()
@@ -54,7 +53,8 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	}
 	c.written = c.findWritten()
 	if len(c.changes) == 0 && c.late.changed == nil && !c.hasReplacedPair() {
-		c.finishOfStage()
+		paused := c.finishOfStage()
+		c.warnOfUnseenWrites(ctx, unreported, paused)
 		calls := c.lateCalls()
 		calls.checkRestores(ctx)
 		calls.checkRescues(ctx)
@@ -121,6 +121,7 @@ type comparison struct {
 	*builder
 	at       int
 	changes  []converge.LocalChange
+	earlier  []converge.LocalChange // unreported ones that precede those; see writingreads.go
 	branches []converge.LocalBranch
 	written  writtenFiles
 	renewed  *sideBuild    // a new build; may be nil
@@ -477,18 +478,31 @@ func (c *comparison) after(changes []converge.LocalChange, steps []stepid.Step) 
 		auxiliary := program.IsAuxiliary(h.Host)
 		first := slices.IndexFunc(changes, func(l converge.LocalChange) bool { return l.Host == h.Name && (l.Script || !auxiliary) })
 		own := byHost[h.Name]
+		from := len(own)
 		switch {
 		case first >= 0 && (auxiliary || !byControlNode):
-			at := slices.IndexFunc(own, func(s stepid.Step) bool { return s.Title == changes[first].Task })
-			if at < 0 { // its name has changed
-				at = slices.IndexFunc(own, func(s stepid.Step) bool { return s.Line == changes[first].Line })
-			}
-			after = append(after, own[at+1:]...)
+			from = indexAfter(changes[first], own)
 		case !auxiliary && c.run.fleet.Selected(h.Name):
-			after = append(after, own...)
+			from = 0
 		}
+		for _, l := range c.earlier {
+			isLookup := l.Host == ""
+			if l.Host == h.Name || isLookup && c.run.fleet.Selected(h.Name) {
+				from = min(from, indexAfter(l, own))
+			}
+		}
+		after = append(after, own[from:]...)
 	}
 	return after
+}
+
+// indexAfter returns that of the step after a change, or 0 if the steps lack it.
+func indexAfter(change converge.LocalChange, steps []stepid.Step) int {
+	at := slices.IndexFunc(steps, func(s stepid.Step) bool { return s.Title == change.Task })
+	if at < 0 { // its name has changed
+		at = slices.IndexFunc(steps, func(s stepid.Step) bool { return s.Line == change.Line })
+	}
+	return at + 1
 }
 
 // used drops the steps that the stage did not need. A worker keeps all, since it sees only its own hosts.

@@ -122,12 +122,6 @@ func (b *builder) rebuild() (r rebuilt, err error) {
 		return rebuilt{}, err
 	}
 	r.filled = b.fillGap(r.play)
-	if r.filled {
-		err = program.OutlineOf(r.play.Context()).CheckNewNames()
-	}
-	if err != nil {
-		return rebuilt{}, err
-	}
 	stages := stagesOf(r.play, 0, len(r.play.Stages))
 	n := min(len(b.past), len(stages))
 	r.start, r.rest = stages[:n], stages[n:]

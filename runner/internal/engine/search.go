@@ -66,7 +66,7 @@ func (s *search) findAny(ctx context.Context) (rebuilt, error) {
 			err = s.check(r)
 			if err == nil {
 				s.hasGap = r.filled
-				return r, cmp.Or(s.past.checkAdded(r.start), s.past.checkOptions(r.start))
+				return r, cmp.Or(s.past.checkAdded(r.start), s.past.checkOptions(r.start), r.checkNewNames())
 			}
 			s.loop.Add(r.ownStages().steps())
 		}
@@ -149,6 +149,14 @@ func (r rebuilt) ownStages() past {
 		return stages
 	}
 	return slices.Delete(stages, r.gap().From, r.gap().To)
+}
+
+// checkNewNames takes a build that continues the run. In another, a finished turn may be among the new stages.
+func (r rebuilt) checkNewNames() error {
+	if !r.filled {
+		return nil
+	}
+	return program.OutlineOf(r.play.Context()).CheckNewNames()
 }
 
 func (r rebuilt) gap() program.Gap { return program.OutlineOf(r.play.Context()).Gap }

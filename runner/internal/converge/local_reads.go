@@ -1,0 +1,87 @@
+package converge
+
+import (
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/hrun-dev/hrun/internal/localos/filestamp"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks/command"
+)
+
+// LocalReads is the work of a stage that may have written files on the control node without reporting a change.
+type LocalReads struct {
+	Scripts []LocalChange // the read-only ones; they have that form since the engine may treat them as changes
+	Lookups bool
+
+	// Until is a time from [filestamp.Now] that follows some of this work. Before it, only typed tasks of an auxiliary
+	// host have changed the control node in the stage. It is zero if there is no such time, or no change.
+	Until time.Time
+}
+
+// IsEmpty reports whether there is no such work.
+func (r LocalReads) IsEmpty() bool { return len(r.Scripts) == 0 && !r.Lookups }
+
+// localReads collects those of the running stage.
+type localReads struct {
+	mu       sync.Mutex
+	all      LocalReads
+	hasChain bool
+	isFinal  bool // [LocalReads.Until] stays as it is
+}
+
+// TakeLocalReads returns those of the stage that has just ended.
+func (f *Fleet) TakeLocalReads() LocalReads {
+	l := &f.local.reads
+	all := l.all
+	l.all, l.hasChain, l.isFinal = LocalReads{}, false, false
+	return all
+}
+
+// noteLocalRead is called when the item is reported.
+func (it *item) noteLocalRead(r report.Result) {
+	read, isRead := innermost(it.task).(command.Read)
+	if !isRead || r == report.Skipped || it.host.machine() != controlNode {
+		return
+	}
+	c := it.asLocalChange()
+	c.task = command.Run{Name: read.Name, Script: read.Script, Directory: read.Directory}
+	if !c.MayWrite() {
+		return
+	}
+	l := &it.host.fleet.local.reads
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.all.Scripts = append(l.all.Scripts, c)
+	if l.hasChain && !l.isFinal { // it may have run within that
+		l.all.Until = filestamp.Now()
+	}
+}
+
+// LookupActed implements [program.Driver].
+func (d *driver) LookupActed() {
+	d.Expire()
+	l := &d.host.fleet.local.reads
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.all.Lookups = true
+}
+
+// beforeChain precedes changes of the control node. Other hosts wait meanwhile, so that their changes come later too.
+func (l *localReads) beforeChain(plans []plan) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.isFinal {
+		return
+	}
+	if !l.all.IsEmpty() {
+		l.all.Until = filestamp.Now()
+	}
+	l.hasChain = true
+	l.isFinal = slices.ContainsFunc(plans, func(p plan) bool {
+		it := p.item
+		return !program.IsAuxiliary(it.owner.inventory) || it.task == nil || it.held != nil || it.runsScript()
+	})
+}
