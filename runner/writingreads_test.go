@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
 	"github.com/hrun-dev/hrun/recipes/vars"
+	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -98,6 +99,15 @@ func TestFileThatALookupWritesIsShipped(t *testing.T) {
 	a.expectNewContent(lookupPublisher{a.dir + "/dist/app", a.dir + "/out/app"})
 }
 
+func TestFileThatALookupWritesIsShippedToARemoteHost(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, nil)
+	l := newLab(t, "web")
+	l.host[0].Connection.Kind = inventory.SSH // the lab's dialer opens a local shell for it
+	a.client = l.client(runner.Options{})
+	a.expectNewContent(lookupPublisher{a.dir + "/dist/app", a.dir + "/out/app"})
+}
+
 func TestFileThatAReadCopiesWithItsTimeIsShipped(t *testing.T) {
 	t.Parallel()
 	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
@@ -124,23 +134,16 @@ func TestRunFailsIfAReadWritesAFileOfItsOwnStage(t *testing.T) {
 	}
 }
 
-// sendsAfter has the ways to write a file without reporting a change, for a host that then sends the file.
-func sendsAfter() map[string]func(*artifact, *recipes.Play, *recipes.Host) {
-	return map[string]func(*artifact, *recipes.Play, *recipes.Host){
-		"a read": func(a *artifact, _ *recipes.Play, h *recipes.Host) { h.Do(a.buildingRead()) },
-		"a delegated read": func(a *artifact, p *recipes.Play, h *recipes.Host) {
-			h.Task(a.buildingRead()).On(recipes.ControlNode(p.Inventory))
-		},
-	}
-}
-
 func TestRunFailsIfAReadWritesAFileBeforeAChange(t *testing.T) {
-	for name, write := range sendsAfter() {
+	for name, delegated := range map[string]bool{"on a managed host": false, "delegated": true} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
 				return a.onWeb(p, func(h *recipes.Host) {
-					write(a, p, h)
+					build := h.Task(a.buildingRead())
+					if delegated {
+						build.On(recipes.ControlNode(p.Inventory))
+					}
 					h.Do(file.Content{Path: a.dir + "/out/app", Body: a.read("dist/app")}, a.run("touch restarted"))
 				})
 			})
