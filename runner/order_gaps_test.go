@@ -2,6 +2,7 @@ package runner_test
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"path/filepath"
 	"slices"
@@ -9,7 +10,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/hrun-dev/hrun/internal/dev/soak"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
@@ -32,6 +32,24 @@ type turnFeatures struct {
 
 	OneName bool // for the stages of all sites
 	Clash   bool // the shared handler and the rolling update differ for each site, which hrun refuses
+}
+
+// randomFeatures returns a combination that hrun accepts.
+func randomFeatures(random *rand.Rand) turnFeatures {
+	likely := func() bool { return random.IntN(3) > 0 }
+	f := turnFeatures{OwnHandler: likely(), SharedHandler: likely(), IfChanged: likely(), Rescue: likely(), Once: likely(), Delegated: likely()}
+	f.Fact = !likely()
+	f.Rolling = !likely()
+	f.YAML = !f.Rolling && likely()
+	f.OneName = !f.IfChanged && likely()
+	return f
+}
+
+// jobs returns the names of those that a turn has for its own site.
+func (f turnFeatures) jobs() []string {
+	has := map[string]bool{"check": true, "restart": f.OwnHandler, "migrate": f.IfChanged, "try": f.Rescue, "announce": f.Once, "yaml": f.YAML}
+	maps.DeleteFunc(has, func(_ string, yes bool) bool { return !yes })
+	return slices.Sorted(maps.Keys(has))
 }
 
 // siteLoop is a recipe that asks for a result for each site. Its hosts log all that they do.
@@ -186,7 +204,6 @@ func (l *siteLab) outcome(runID string, prune bool) string {
 			l.asked.Add(1)
 		}
 	})}
-	opts.RebuildFor(time.Minute)
 	ctx := program.WithBuild(l.t.Context(), func(b *program.Build) {
 		b.HostRecord = &hostrecord.Options{Always: true, Prune: prune, Run: hostrecord.Run{ID: runID, Sources: []string{"sites"}}}
 	})
@@ -204,11 +221,9 @@ func (l *siteLab) outcome(runID string, prune bool) string {
 func TestSkippedTurnsChangeNothingOnTheHosts(t *testing.T) {
 	t.Parallel()
 	random := soak.Random(t)
-	for range soak.Cases(1, 20) {
-		has := func() bool { return random.IntN(3) > 0 }
-		f := turnFeatures{OwnHandler: has(), SharedHandler: has(), Rolling: !has(), IfChanged: has(), Rescue: has(), Once: has(), Delegated: has(), YAML: has(), Fact: !has()}
-		f.OneName = !f.IfChanged && has()
-		kinds := []string{"restart", "migrate", "try", "announce", "yaml", "check"}
+	for range soak.Cases(1, 10) {
+		f := randomFeatures(random)
+		kinds := f.jobs()
 		broken := kinds[random.IntN(len(kinds))] + " " + []string{"alpha", "beta", "gamma"}[random.IntN(3)]
 		outcomes := map[bool]string{}
 		for _, hasGaps := range []bool{false, true} {

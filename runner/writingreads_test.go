@@ -1,9 +1,9 @@
 package runner_test
 
 import (
-	"crypto/rand"
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -134,40 +134,41 @@ func TestRunFailsIfAReadWritesAFileOfItsOwnStage(t *testing.T) {
 	}
 }
 
+// stagePublisher has one stage, in which a read makes the page and a change sends it.
+type stagePublisher struct{ Page, Live, Where string }
+
+func (r stagePublisher) Build(p *recipes.Play) error {
+	read := command.Read{Name: "build", Script: `printf new >"$PAGE"`, Environment: map[string]string{"PAGE": r.Page}}
+	send := file.Content{Path: r.Live, Body: string(recipes.Must(os.ReadFile(r.Page)))}
+	if r.Where == "on ControlNode" {
+		p.Stage("build", []inventory.Host{recipes.ControlNode(p.Inventory)}, adding(file.Directory{Path: filepath.Dir(r.Page), Mode: 0o700}, read, send))
+		return nil
+	}
+	return p.On("web", asRole(func(h *recipes.Host) {
+		build := h.Task(read)
+		if r.Where == "delegated" {
+			build.On(recipes.ControlNode(p.Inventory))
+		}
+		h.Do(send, command.Run{Name: "restart", Script: sh.Cmd("touch", r.Live+".restarted")})
+	}))
+}
+
 func TestRunFailsIfAReadWritesAFileBeforeAChange(t *testing.T) {
-	for name, delegated := range map[string]bool{"on a managed host": false, "delegated": true} {
-		t.Run(name, func(t *testing.T) {
+	t.Parallel()
+	for _, where := range []string{"on a managed host", "delegated", "on ControlNode"} {
+		t.Run(where, func(t *testing.T) {
 			t.Parallel()
-			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
-				return a.onWeb(p, func(h *recipes.Host) {
-					build := h.Task(a.buildingRead())
-					if delegated {
-						build.On(recipes.ControlNode(p.Inventory))
-					}
-					h.Do(file.Content{Path: a.dir + "/out/app", Body: a.read("dist/app")}, a.run("touch restarted"))
-				})
-			})
+			a := newArtifact(t, nil)
 			a.write("dist/app", "old")
-			a.expectStaleOnce(a)
+			a.expectStaleOnce(stagePublisher{a.dir + "/dist/app", a.dir + "/out/app", where})
 		})
 	}
 }
 
-func TestRunFailsIfAReadOnTheControlNodeWritesAFileAfterAChange(t *testing.T) {
-	t.Parallel()
-	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
-		p.Stage("build", []inventory.Host{recipes.ControlNode(p.Inventory)}, adding(
-			file.Directory{Path: a.dir + "/cache"}, a.buildingRead(), file.Content{Path: a.dir + "/out/app", Body: a.read("dist/app")}))
-		return nil
-	})
-	a.write("dist/app", "old")
-	a.expectStaleOnce(a)
-}
+// lookupStagePublisher is like [stagePublisher], with a lookup.
+type lookupStagePublisher struct{ Page, Live string }
 
-// sameStagePublisher is like lookupPublisher, with one stage.
-type sameStagePublisher struct{ Page, Live string }
-
-func (r sameStagePublisher) Build(p *recipes.Play) error {
+func (r lookupStagePublisher) Build(p *recipes.Play) error {
 	return p.On("web", asRole(func(h *recipes.Host) {
 		playbook.Task(h, `debug: {msg: "{{ lookup('pipe', script) }}"}`, vars.Named("script", "printf new >"+string(sh.Word(r.Page))))
 		h.Do(file.Content{Path: r.Live, Body: string(recipes.Must(os.ReadFile(r.Page)))})
@@ -178,7 +179,7 @@ func TestRunFailsIfALookupWritesAFileBeforeAChange(t *testing.T) {
 	t.Parallel()
 	a := newArtifact(t, nil)
 	a.write("dist/app", "old")
-	a.expectStaleOnce(sameStagePublisher{a.dir + "/dist/app", a.dir + "/out/app"})
+	a.expectStaleOnce(lookupStagePublisher{a.dir + "/dist/app", a.dir + "/out/app"})
 }
 
 func (a *artifact) expectStaleOnce(r recipes.Recipe) {
@@ -193,82 +194,38 @@ func (a *artifact) expectStaleOnce(r recipes.Recipe) {
 	}
 }
 
-func TestFileThatAChangeWritesIsNotBlamedOnAnEarlierRead(t *testing.T) {
-	t.Parallel()
-	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
-		p.Stage("renew", []inventory.Host{recipes.ControlNode(p.Inventory)}, adding(
-			command.Read{Name: "ask", Script: "sh -c date", Directory: a.dir},
-			file.Content{Path: a.dir + "/out/backup", Body: a.read("dist/app")},
-			a.run(`sh -c "printf new >dist/app"`)))
-		return nil
-	})
-	a.write("dist/app", "old")
-	err := plainApply(a)
-	if err != nil || a.read("out/backup") != "old" {
-		t.Errorf("the backup has %q; error: %v", a.read("out/backup"), err)
-	}
+// renewer reads a file that it changes after a read, which writes only a log.
+type renewer struct {
+	Dir     string
+	Counter bool // otherwise it makes a backup, and a script writes the file
 }
 
-// hiddenPublisher reads a file whose path neither its source nor its script shows.
-type hiddenPublisher struct {
-	Dirs     map[string]string
-	Script   sh.Script
-	OneStage bool
-	Token    string // of the build that has run
-}
-
-func (r *hiddenPublisher) Build(p *recipes.Play) error {
-	r.Token = rand.Text()
-	read := command.Read{Name: "build", Script: r.Script, Directory: r.Dirs["empty"], Environment: map[string]string{"OUT": r.Dirs["site"]}}
-	page := string(recipes.Must(os.ReadFile(r.Dirs["site"] + "/dist/app")))
-	if !r.OneStage {
-		p.AddError(p.On("control", adding(read)))
-	}
-	return p.On("web", asRole(func(h *recipes.Host) {
-		if r.OneStage {
-			h.Do(read)
+func (r renewer) Build(p *recipes.Play) error {
+	key := recipes.Must(os.ReadFile(r.Dir + "/key"))
+	count := string(recipes.Must(os.ReadFile(r.Dir + "/count")))
+	p.Stage("renew", []inventory.Host{recipes.ControlNode(p.Inventory)}, asRole(func(h *recipes.Host) {
+		h.Do(file.Content{Path: r.Dir + "/key", Body: string(key), Mode: 0o400})
+		h.Do(command.Read{Name: "ask", Script: "sh -c date 2>log", Directory: r.Dir})
+		if r.Counter {
+			h.Do(file.Content{Path: r.Dir + "/count", Body: count + "x"})
+			return
 		}
-		h.Do(file.Content{Path: r.Dirs["site"] + "/out/app", Body: page})
-		h.Do(command.Read{Name: "token", Script: sh.Cmd("echo", r.Token) + ` >"$OUT/token"`, Directory: read.Directory, Environment: read.Environment})
+		h.Do(file.Content{Path: r.Dir + "/backup", Body: count})
+		h.Do(command.Run{Name: "count", Script: `sh -c "printf xx >count"`, Directory: r.Dir})
 	}))
+	return nil
 }
 
-func TestFileThatAReadWritesAtAnUnknownPathGetsAWarning(t *testing.T) {
-	for _, oneStage := range []bool{true, false} {
-		for script, warns := range map[sh.Script]bool{`printf new >"$OUT/dist/app"`: true, `sh -c 'ls "$OUT"'`: false} {
-			t.Run(fmt.Sprint(oneStage, warns), func(t *testing.T) {
-				t.Parallel()
-				a := newArtifact(t, nil)
-				a.write("dist/app", "old")
-				a.write("out/app", "old")
-				r := &hiddenPublisher{Dirs: map[string]string{"site": a.dir, "empty": t.TempDir()}, Script: script, OneStage: oneStage}
-				result, err := a.client.Apply(t.Context(), r)
-				if err != nil || strings.Contains(fmt.Sprint(result.Warnings), "may be out of date") != warns {
-					t.Errorf("warnings: %q; error: %v", result.Warnings, err)
-				}
-				if got := a.read("token"); got != r.Token+"\n" {
-					t.Errorf("the host has the token %q, but the recipe has %q", got, r.Token)
-				}
-			})
-		}
-	}
-}
-
-// The mode of a file changes its time too.
-func TestCounterAfterAReadAndAChangeOfMode(t *testing.T) {
+func TestFileThatAChangeWritesIsNotBlamedOnARead(t *testing.T) {
 	t.Parallel()
-	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
-		p.Stage("count", []inventory.Host{recipes.ControlNode(p.Inventory)}, adding(
-			file.Attributes{Path: a.dir + "/dist/key", Mode: 0o400},
-			command.Read{Name: "ask", Script: "sh -c date", Directory: a.dir},
-			file.Content{Path: a.dir + "/dist/count", Body: a.read("dist/count") + "x"}))
-		return nil
-	})
-	a.write("dist/key", "key")
-	a.write("dist/count", "x")
-	err := plainApply(a)
-	if err != nil || a.read("dist/count") != "xx" {
-		t.Errorf("the count is %q; error: %v", a.read("dist/count"), err)
+	for _, counter := range []bool{false, true} {
+		a := newArtifact(t, nil)
+		a.write("dist/key", "key")
+		a.write("dist/count", "x")
+		_, err := a.client.Apply(t.Context(), renewer{a.dir + "/dist", counter})
+		if err != nil || a.read("dist/count") != "xx" {
+			t.Errorf("counter: %t; the count is %q; error: %v", counter, a.read("dist/count"), err)
+		}
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 
 // LocalReads is the work of a stage that may have written files on the control node without reporting a change.
 type LocalReads struct {
-	Scripts []LocalChange // the read-only ones; they have that form since the engine may treat them as changes
+	Scripts []LocalChange // of command.Read, in the form in which the engine may treat them as changes
 	Lookups bool
 
 	// Until is a time from [filestamp.Now] that follows some of this work. Before it, only typed tasks of an auxiliary
@@ -28,13 +28,15 @@ func (r LocalReads) IsEmpty() bool { return len(r.Scripts) == 0 && !r.Lookups }
 type localReads struct {
 	mu       sync.Mutex
 	all      LocalReads
-	hasChain bool
+	hasChain bool // one has started on the control node
 	isFinal  bool // [LocalReads.Until] stays as it is
 }
 
 // TakeLocalReads returns those of the stage that has just ended.
 func (f *Fleet) TakeLocalReads() LocalReads {
 	l := &f.local.reads
+	l.mu.Lock()
+	defer l.mu.Unlock()
 	all := l.all
 	l.all, l.hasChain, l.isFinal = LocalReads{}, false, false
 	return all
@@ -55,7 +57,7 @@ func (it *item) noteLocalRead(r report.Result) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.all.Scripts = append(l.all.Scripts, c)
-	if l.hasChain && !l.isFinal { // it may have run within that
+	if l.hasChain && !l.isFinal { // the read may have run within a chain
 		l.all.Until = filestamp.Now()
 	}
 }
@@ -80,8 +82,9 @@ func (l *localReads) beforeChain(plans []plan) {
 		l.all.Until = filestamp.Now()
 	}
 	l.hasChain = true
-	l.isFinal = slices.ContainsFunc(plans, func(p plan) bool {
-		it := p.item
-		return !program.IsAuxiliary(it.owner.inventory) || it.task == nil || it.held != nil || it.runsScript()
-	})
+	l.isFinal = slices.ContainsFunc(plans, func(p plan) bool { return !p.item.isTypedAuxiliaryWork() })
+}
+
+func (it *item) isTypedAuxiliaryWork() bool {
+	return program.IsAuxiliary(it.owner.inventory) && it.task != nil && it.held == nil && !it.runsScript()
 }

@@ -84,7 +84,6 @@ type builder struct {
 	buildsOnce      bool          // see [builder.observeWrites]
 	stageStarted    time.Time     // after the builds that precede it
 	watchedSince    time.Time     // see [builder.watchWrites]; may be zero
-	hasUnseenWrite  bool          // see [comparison.warnOfUnseenWrites]
 	uncompared      error         // why the running build was not compared after a write; see unbuildable.go
 	rewritten       stepid.Values // see [comparison.keepValues]
 

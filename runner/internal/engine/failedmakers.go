@@ -33,7 +33,7 @@ func newMadeFiles() madeFiles { return madeFiles{since: filestamp.Now(), makers:
 // stopAfterFailedMakers follows the comparison of a stage. One worker cannot stop a distributed run.
 func (c *comparison) stopAfterFailedMakers(ctx context.Context) {
 	for _, l := range c.changes {
-		if l.Host != "" { // a lookup has none
+		if !isLookup(l) {
 			c.made.makers[l.Host] = c.made.makers[l.Host] || l.Auxiliary
 		}
 	}

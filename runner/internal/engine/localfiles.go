@@ -33,8 +33,7 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	if c.run.fleet.Check() {
 		return false, nil
 	}
-	unreported := c.unreportedChanges(reads)
-	c.noteUnreported(unreported, reads.Until)
+	c.noteWritingReads(reads)
 	if len(c.changes) > 0 {
 		c.watchWrites()
 		c.saved.NoteChange()
@@ -53,8 +52,7 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	}
 	c.written = c.findWritten()
 	if len(c.changes) == 0 && c.late.changed == nil && !c.hasReplacedPair() {
-		paused := c.finishOfStage()
-		c.warnOfUnseenWrites(ctx, unreported, paused)
+		c.finishOfStage()
 		calls := c.lateCalls()
 		calls.checkRestores(ctx)
 		calls.checkRescues(ctx)
@@ -121,12 +119,13 @@ type comparison struct {
 	*builder
 	at       int
 	changes  []converge.LocalChange
-	earlier  []converge.LocalChange // unreported ones that precede those; see writingreads.go
 	branches []converge.LocalBranch
 	written  writtenFiles
 	renewed  *sideBuild    // a new build; may be nil
 	later    stepid.Values // see [difference]
 	newOnly  bool          // no step can be outdated, so no function of After needs a made-up result
+
+	writingReads []converge.LocalChange // before the changes; see [comparison.noteWritingReads]
 
 	use map[string]converge.StepUse // by host; see [comparison.used]
 
@@ -485,9 +484,8 @@ func (c *comparison) after(changes []converge.LocalChange, steps []stepid.Step) 
 		case !auxiliary && c.run.fleet.Selected(h.Name):
 			from = 0
 		}
-		for _, l := range c.earlier {
-			isLookup := l.Host == ""
-			if l.Host == h.Name || isLookup && c.run.fleet.Selected(h.Name) {
+		for _, l := range c.writingReads {
+			if l.Host == h.Name || isLookup(l) && c.run.fleet.Selected(h.Name) {
 				from = min(from, indexAfter(l, own))
 			}
 		}
@@ -496,7 +494,7 @@ func (c *comparison) after(changes []converge.LocalChange, steps []stepid.Step) 
 	return after
 }
 
-// indexAfter returns that of the step after a change, or 0 if the steps lack it.
+// indexAfter returns the index of the step that follows a change, or 0 if the change is not among the steps.
 func indexAfter(change converge.LocalChange, steps []stepid.Step) int {
 	at := slices.IndexFunc(steps, func(s stepid.Step) bool { return s.Title == change.Task })
 	if at < 0 { // its name has changed
