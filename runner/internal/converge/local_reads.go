@@ -13,26 +13,27 @@ import (
 
 // LocalReads is the work of a stage that may have written files on the control node without reporting a change.
 type LocalReads struct {
-	Scripts []LocalChange // of command.Read, in the form in which the engine may treat them as changes
+	Scripts []LocalChange // each command.Read, as the change that it may prove to be
 	Lookups bool
 
-	// Until is a time from [filestamp.Now] that follows some of this work. Before it, only typed tasks of an auxiliary
-	// host have changed the control node in the stage. It is zero if there is no such time, or no change.
+	// Until separates the files that this work may have written from those of later changes; see [filestamp.Now].
+	// Only typed tasks of an auxiliary host may have changed the control node before it. It is zero if the stage
+	// changes nothing there, or if another change comes first.
 	Until time.Time
 }
 
-// IsEmpty reports whether there is no such work.
+// IsEmpty reports whether the stage has run neither a read nor a lookup.
 func (r LocalReads) IsEmpty() bool { return len(r.Scripts) == 0 && !r.Lookups }
 
-// localReads collects those of the running stage.
+// localReads collects the [LocalReads] of the running stage.
 type localReads struct {
 	mu       sync.Mutex
 	all      LocalReads
-	hasChain bool // one has started on the control node
-	isFinal  bool // [LocalReads.Until] stays as it is
+	hasChain bool // a chain has started on the control node
+	isFinal  bool // a chain may have written any file, so Until no longer advances
 }
 
-// TakeLocalReads returns those of the stage that has just ended.
+// TakeLocalReads returns the reads and lookups of the stage that has just ended.
 func (f *Fleet) TakeLocalReads() LocalReads {
 	l := &f.local.reads
 	l.mu.Lock()

@@ -3,7 +3,6 @@ package engine
 import (
 	"maps"
 	"os"
-	"path/filepath"
 	"slices"
 	"time"
 
@@ -41,9 +40,9 @@ func hasYAML(s *recipes.Stage) bool {
 	})
 }
 
-// noteWritingReads makes the reads of a stage its changes, if it has none and a file has been written. Beside other
-// changes they only add to the steps that are compared. That needs better evidence, since those steps can then no longer
-// rewrite their own input, as a counter does.
+// noteWritingReads finds out whether the reads of a stage have written a file. If the stage reports no change, they
+// become its changes. Otherwise the steps that follow them are compared too. That would fail a step which rewrites its
+// own input, such as a counter, so it needs stronger evidence.
 func (c *comparison) noteWritingReads(reads converge.LocalReads) {
 	if reads.IsEmpty() || c.watchedSince.IsZero() || c.done[c.at].ReadOnly() || !c.mayUseFiles() {
 		return
@@ -83,8 +82,8 @@ func (c *comparison) mayHaveWritten(unreported []converge.LocalChange) bool {
 	return false
 }
 
-// inputChangedBefore reports whether a file that the recipe reads has been written up to [converge.LocalReads.Until],
-// and not by a change of the stage.
+// inputChangedBefore reports whether a file that the recipe reads was last written before [converge.LocalReads.Until].
+// Files that the stage's typed tasks name do not count.
 func (c *comparison) inputChangedBefore(until time.Time) bool {
 	if until.IsZero() || program.OutlineOf(c.last.Context()).Overwrites() { // a build has written files too
 		return false
@@ -95,23 +94,16 @@ func (c *comparison) inputChangedBefore(until time.Time) bool {
 			named = append(named, l.Paths()...)
 		}
 	}
+	explained := maps.Collect(nearby.Files(named))
 	for _, path := range c.knownInputs() {
 		info, err := os.Stat(path)
 		isFile := err == nil && info.Mode().IsRegular()
 		isWritten := filestamp.ChangedAfter(path, c.watchedSince) && !filestamp.ChangedAfter(path, until)
-		if isFile && isWritten && !contains(named, path) {
+		if isFile && isWritten && explained[paths.Real(path)] == nil {
 			return true
 		}
 	}
 	return false
-}
-
-// contains reports whether a file is one of some paths, or below one.
-func contains(roots []string, file string) bool {
-	return slices.ContainsFunc(roots, func(root string) bool {
-		below, err := filepath.Rel(paths.Real(root), paths.Real(file))
-		return err == nil && filepath.IsLocal(below)
-	})
 }
 
 func (c *comparison) knownInputs() []string {
