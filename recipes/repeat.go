@@ -4,11 +4,11 @@ import (
 	"fmt"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 	"github.com/hrun-dev/hrun/tasks"
 )
 
@@ -136,5 +136,5 @@ func overlaps(altered, read effect.Resource) bool {
 }
 
 func isInside(r, dir effect.Resource) bool {
-	return dir.Kind == effect.Path && strings.HasPrefix(path.Clean(r.Name), path.Clean(dir.Name)+"/")
+	return dir.Kind == effect.Path && subpath.Below(path.Clean(r.Name), path.Clean(dir.Name))
 }

@@ -4,11 +4,11 @@ import (
 	"fmt"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 )
 
 // keepEdits removes the repetitions of a file's state that would discard the recipe's own edits of that file, as
@@ -189,6 +189,4 @@ func (f *repeatedFile) describes(name string) bool {
 	})
 }
 
-func isWithin(name, dir string) bool {
-	return strings.HasPrefix(path.Clean(name)+"/", path.Clean(dir)+"/")
-}
+func isWithin(name, dir string) bool { return subpath.Within(path.Clean(name), path.Clean(dir)) }

@@ -4,6 +4,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 )
 
 // Claim is a file that a task needs while it runs at the same time as others.
@@ -27,5 +29,5 @@ func (c Claim) covers(d Claim) bool {
 	if known, _, cut := strings.Cut(name, Wildcard); cut {
 		return strings.HasPrefix(other, known)
 	}
-	return name == other || c.Kind == Tree && strings.HasPrefix(other, strings.TrimSuffix(name, "/")+"/")
+	return name == other || c.Kind == Tree && subpath.Below(other, name)
 }

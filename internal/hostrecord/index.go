@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 )
 
 // summary is the latest entry of each path and unit, as of some run.
@@ -67,7 +69,7 @@ func (s *summary) removedWith(dir Entry) (below []Latest) {
 		return nil
 	}
 	for name, l := range s.paths {
-		if strings.HasPrefix(name, dir.Path+"/") && l.Left.Type != Absent {
+		if subpath.Below(name, dir.Path) && l.Left.Type != Absent {
 			below = append(below, l)
 		}
 	}

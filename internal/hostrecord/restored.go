@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 )
 
 // RestoredPrefix starts the file name of a [Restored], and has the version of its format.
@@ -66,7 +68,7 @@ func (r Restored) AffectsUnit(name string) bool {
 // Affects reports whether the undo has changed a path or, for a tree, anything below it.
 func (r Restored) Affects(name string, tree bool) bool {
 	matches := func(own string) bool {
-		return own == name || tree && strings.HasPrefix(own, name+"/") || r.Aspect == TypeAspect && strings.HasPrefix(name, own+"/")
+		return own == name || tree && subpath.Below(own, name) || r.Aspect == TypeAspect && subpath.Below(name, own)
 	}
 	return matches(r.Path) || r.Name != "" && matches(r.Name)
 }

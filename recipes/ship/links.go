@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -81,7 +82,7 @@ func (s Service) linkTargets(files contents) linkTargets {
 // mayCreate reports whether a path is in a directory that only the switch or the start of the service provides.
 func (s Service) mayCreate(target string) bool {
 	own := []string{s.currentLink(), "/var/lib/" + s.Name, "/var/cache/" + s.Name, "/var/log/" + s.Name, "/run/" + s.Name}
-	return slices.ContainsFunc(own, func(dir string) bool { return strings.HasPrefix(path.Clean(target)+"/", dir+"/") })
+	return slices.ContainsFunc(own, func(dir string) bool { return subpath.Within(path.Clean(target), dir) })
 }
 
 func (t linkTargets) String() string { return "targets of the links of " + t.Service }

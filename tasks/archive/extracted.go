@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/internal/mode"
@@ -87,7 +88,7 @@ func (x Extracted) Validate() error {
 	if x.Strip < 0 || x.Strip > 16 {
 		errs = append(errs, fmt.Errorf("cannot strip %d directories: Strip must be between 0 and 16", x.Strip))
 	}
-	if strings.HasPrefix(x.Source, x.Into+"/") {
+	if subpath.Below(x.Source, x.Into) {
 		errs = append(errs, fmt.Errorf("%s is inside %s, which is replaced as a whole; store the archive elsewhere", x.Source, x.Into))
 	}
 	for _, k := range x.Keep {

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/localos/paths"
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 )
 
 // A project may lie in a large directory, and its manifest travels with the request for a run.
@@ -83,7 +84,7 @@ func List(top string, roots []string, minor func(dir string) bool) ([]byte, erro
 			case !e.Dir && e.Size <= unhashed:
 				e.Sum, _ = sum(path) // likewise
 				found[name], unhashed = e, unhashed-e.Size
-			case !e.Dir, strings.HasPrefix(paths.Real(dir)+"/", paths.Real(path)+"/"): // a link to a parent
+			case !e.Dir, subpath.Within(paths.Real(dir), paths.Real(path)): // a link to a parent
 			case minor(path) || name[0] == '.' || name == "node_modules" || name == "venv":
 				later = append(later, path)
 			default:

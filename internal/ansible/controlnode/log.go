@@ -10,6 +10,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program/planinput"
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -75,7 +76,7 @@ func (l *Log) NoteUnknownWork() {
 
 func (l *Log) mayBeWritten(path string) bool {
 	for output := range l.outputs.Range {
-		if isWithin(path, output.(string)) || isWithin(output.(string), path) {
+		if subpath.Within(path, output.(string)) || subpath.Within(output.(string), path) {
 			return true
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program/planinput"
 	"github.com/hrun-dev/hrun/internal/text/stable"
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -115,7 +116,7 @@ func IsInventoryFile(path string) bool {
 // pinnedName names a file without the place of the checkout, or that of installed roles.
 func pinnedName(path, top string) string {
 	for _, dir := range []string{top, paths.Real(top)} {
-		if rest, ok := strings.CutPrefix(path, strings.TrimSuffix(dir, "/")+"/"); ok {
+		if rest, ok := subpath.Cut(path, dir); ok {
 			return rest
 		}
 	}

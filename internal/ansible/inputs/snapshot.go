@@ -3,12 +3,12 @@ package inputs
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/checkout"
 	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program/planinput"
 	"github.com/hrun-dev/hrun/internal/text/stable"
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -30,7 +30,7 @@ func (r *Run) extend(e *planinput.Extent, s *scan, found []string) {
 		e.Tops = append(e.Tops, paths.Abs(p.Tree.Dir))
 	}
 	e.Roots = append(e.Roots, r.RoleRoots()...)
-	if r.WorkDir != "/" && strings.HasPrefix(s.top, r.WorkDir+"/") { // the playbook is in a subdirectory
+	if r.WorkDir != "/" && subpath.Below(s.top, r.WorkDir) { // the playbook is in a subdirectory
 		e.Roots = append(e.Roots, r.WorkDir)
 		e.Tops = append(e.Tops, r.WorkDir)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -50,9 +51,9 @@ func (l localWrites) altered(r effects.Resource) string {
 	}
 	isTemplate := strings.HasSuffix(path, ".j2") || strings.Contains(path, "/templates/")
 	switch {
-	case isTemplate || slices.ContainsFunc(l.roles, func(dir string) bool { return isAtOrBelow(path, dir) }):
+	case isTemplate || slices.ContainsFunc(l.roles, func(dir string) bool { return subpath.Within(path, dir) }):
 		return ""
-	case l.anywhere == "" && !isAtOrBelow(path, l.project):
+	case l.anywhere == "" && !subpath.Within(path, l.project):
 		return l.outside
 	}
 	return l.anywhere
@@ -64,11 +65,7 @@ func (w localWrite) alters(path string, tree bool) bool {
 	if w.path == "" {
 		return w.name == filepath.Base(path)
 	}
-	return path == w.path || w.below && isAtOrBelow(path, w.path) || tree && isAtOrBelow(w.path, path)
-}
-
-func isAtOrBelow(path, dir string) bool {
-	return path == dir || strings.HasPrefix(path, strings.TrimSuffix(dir, "/")+"/")
+	return path == w.path || w.below && subpath.Within(path, w.path) || tree && subpath.Within(w.path, path)
 }
 
 // resolved returns an absolute path without links, even if its end does not exist yet.

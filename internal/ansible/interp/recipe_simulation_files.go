@@ -15,6 +15,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/jinja/syntax"
 	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -87,10 +88,7 @@ func (f *localFiles) noteRead(a vars.Access) {
 }
 
 func isInAny(dirs []string, path string) bool {
-	return slices.ContainsFunc(dirs, func(dir string) bool {
-		below, err := filepath.Rel(paths.Abs(dir), path)
-		return err == nil && filepath.IsLocal(below)
-	})
+	return slices.ContainsFunc(dirs, func(dir string) bool { return subpath.Within(filepath.Clean(path), paths.Abs(dir)) })
 }
 
 // rehearse runs the module up to its first task, and returns its error if it has looked for a file.

@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/walk"
 	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -117,7 +118,7 @@ func (k *review) find(v walk.Visit, kind, pattern string, more ...string) (files
 			}
 			path = paths.Abs(path)
 			if strings.Contains(pattern, "*") {
-				files = append(files, glob(path, strings.HasPrefix(path, paths.Abs(filepath.Join(dir, kind))+"/"))...)
+				files = append(files, glob(path, subpath.Below(path, paths.Abs(filepath.Join(dir, kind))))...)
 			} else if _, err := os.Stat(path); err == nil && dir != "" {
 				return []string{path}
 			}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 )
 
 // In returns the effects of a script that starts in dir, which is empty if it is not known.
@@ -281,7 +282,7 @@ func (f *finder) globs(args []string) {
 func isLive(name string) bool {
 	return slices.ContainsFunc([]string{
 		"/etc/mtab", "/proc/modules", "/proc/mounts", "/proc/net", "/proc/self", "/proc/swaps", "/proc/sys/kernel/hostname", "/sys/module",
-	}, func(live string) bool { return strings.HasPrefix(name+"/", live+"/") })
+	}, func(live string) bool { return subpath.Within(name, live) })
 }
 
 func (f *finder) read(names []string) {

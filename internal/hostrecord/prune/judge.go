@@ -6,6 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/effect/accessfile"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 )
 
 // objection says why a path stays. The zero value is none.
@@ -64,17 +65,15 @@ func (s *search) pickOf(c *candidate) (how pick, picks []string) {
 		case name == c.Path:
 			how = byName
 			picks = append(picks, given)
-		case isBelow(c.Path, name):
+		case subpath.Below(c.Path, name):
 			how = max(how, byDirectory)
 			picks = append(picks, given)
-		case c.isParent() && isBelow(name, c.Path):
+		case c.isParent() && subpath.Below(name, c.Path):
 			how = max(how, byDirectory)
 		}
 	}
 	return how, picks
 }
-
-func isBelow(name, dir string) bool { return strings.HasPrefix(name, strings.TrimSuffix(dir, "/")+"/") }
 
 // judge decides what stays, and what the run removes.
 func (s *search) judge(paths []*candidate, others []other) (all []Leftover) {

@@ -3,9 +3,9 @@ package prune
 import (
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/hrun-dev/hrun/internal/localos/paths"
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 )
 
 // Scope returns what tells a run from the other runs of its project, and is the same in every checkout. The
@@ -50,7 +50,7 @@ func realPath(dir string) string {
 }
 
 func commonDirectory(a, b string) string {
-	for a != filepath.Dir(a) && !strings.HasPrefix(b+"/", a+"/") {
+	for a != filepath.Dir(a) && !subpath.Within(b, a) {
 		a = filepath.Dir(a)
 	}
 	return a

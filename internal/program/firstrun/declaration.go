@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/forecast"
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -120,7 +121,7 @@ func (d declaration) packageDirectories() (all []effect.Resource) {
 // needs reports whether the step fails without an account or a path.
 func (d declaration) needs(r effect.Resource) bool {
 	isPart := func(other effect.Resource) bool {
-		return other.Kind == r.Kind && (other.Name == r.Name || strings.HasPrefix(other.Name, r.Name+"/"))
+		return other.Kind == r.Kind && subpath.Within(other.Name, r.Name)
 	}
 	altered := d.alters()
 	own := slices.IndexFunc(altered, isPart)

@@ -8,10 +8,10 @@ import (
 	"fmt"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 	"github.com/hrun-dev/hrun/tasks"
 )
 
@@ -154,7 +154,7 @@ func (m *Machine) lacked(r effect.Resource, creator declaration) bool {
 	case top.Name == "":
 		return false
 	case path.Dir(r.Name) == "/etc": // systems have too many files there to list them
-		isBelow := func(used effect.Resource) bool { return strings.HasPrefix(used.Name, r.Name+"/") }
+		isBelow := func(used effect.Resource) bool { return subpath.Below(used.Name, r.Name) }
 		return creator.isDirectory() || slices.ContainsFunc(declare(m.first[r]).uses(), isBelow)
 	case top == r, isForSites(path.Dir(top.Name)):
 		return true

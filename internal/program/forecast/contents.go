@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 )
 
 // contents is what the packages of an installation consist of. Their files are known exactly. What
@@ -44,7 +46,7 @@ func (c contents) mayReplace(name string) bool {
 	if slices.Contains([]string{"/etc/passwd", "/etc/shadow", "/etc/group", "/etc/gshadow"}, name) {
 		return c.addsAccount("")
 	}
-	return c.ships(name, "\n") || inside(name, "/var")
+	return c.ships(name, "\n") || subpath.Below(name, "/var")
 }
 
 // addsAccount reports whether a user or a group may be created. An empty name stands for any.
@@ -79,7 +81,7 @@ func (c contents) mayGenerate(name string) bool {
 // within reports whether a path is one of the others, or below one.
 func within(name string, dirs ...string) bool {
 	name = path.Clean(name)
-	return slices.ContainsFunc(dirs, func(dir string) bool { return name == dir || inside(name, dir) })
+	return slices.ContainsFunc(dirs, func(dir string) bool { return subpath.Within(name, dir) })
 }
 
 // startsLike reports whether a file is named after one of the packages, as /etc/postgresql is after postgresql-15.

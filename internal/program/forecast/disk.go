@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -260,7 +261,7 @@ func (d *Disk) list(dir string) ([]string, error) {
 	if !read && d.Run != nil {
 		out, ok := d.run("{ " + sh.Cmd("find", dir) + " || echo failed; } 2>/dev/null | head -n " + sh.Word(strconv.Itoa(maxListing+1)))
 		names = strings.Split(strings.TrimSuffix(out, "\n"), "\n")
-		if !ok || len(names) > maxListing || slices.ContainsFunc(names, func(name string) bool { return name != dir && !inside(name, dir) }) {
+		if !ok || len(names) > maxListing || slices.ContainsFunc(names, func(name string) bool { return !subpath.Within(name, dir) }) {
 			names = nil
 		}
 		put(&d.trees, dir, names)

@@ -18,10 +18,10 @@ package forecast
 
 import (
 	"maps"
-	"strings"
 	"sync/atomic"
 
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 )
 
 // Machine holds the changes that its hosts have committed. The zero value has none.
@@ -109,13 +109,7 @@ func (l *layer) empty() bool {
 
 // clear drops what the layer has below a directory.
 func (l *layer) clear(dir string) {
-	maps.DeleteFunc(l.entries, func(path string, _ entry) bool { return inside(path, dir) })
-}
-
-// inside reports whether a clean path is below a directory.
-func inside(path, dir string) bool {
-	rest, ok := strings.CutPrefix(path, dir)
-	return ok && rest != "" && (dir == "/" || rest[0] == '/')
+	maps.DeleteFunc(l.entries, func(path string, _ entry) bool { return subpath.Below(path, dir) })
 }
 
 func put[K comparable, V any](m *map[K]V, key K, value V) {

@@ -10,6 +10,7 @@ import (
 	"strconv"
 
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 )
 
 var _ effect.State = (*View)(nil)
@@ -66,7 +67,7 @@ func (v *View) Below(dir string) (all []effect.File, err error) {
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(names)) {
-		if !inside(name, top.Path) {
+		if !subpath.Below(name, top.Path) {
 			continue
 		}
 		at, err := v.find(name, false)

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 )
 
 // View is a forecast as one task sees and changes it. It implements [effect.State].
@@ -75,7 +76,7 @@ func (v *View) cause(r effect.Resource, onTheWay bool) string {
 		}
 	}
 	if r.Kind == effect.Tree && (at.Type == effect.Directory || at.hidden) {
-		if cause := v.firstChange(func(name string) bool { return inside(name, at.Path) }); cause != "" {
+		if cause := v.firstChange(func(name string) bool { return subpath.Below(name, at.Path) }); cause != "" {
 			return cause
 		}
 		return v.causeByHardLink(at.Path)
@@ -116,7 +117,7 @@ func (v *View) causeOfMatching(dir, pattern string, onTheWay bool) string {
 	}
 	top, _ := v.walk(dir, true)
 	cause := v.firstChange(func(name string) bool {
-		if !inside(name, top.Path) {
+		if !subpath.Below(name, top.Path) {
 			return false
 		}
 		at, err := v.walk(name, false)

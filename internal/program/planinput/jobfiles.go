@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 )
 
 // A checkout has the files of the project, and those of the job: its plan, its logs, its credentials and
@@ -126,7 +128,7 @@ func (g *Guard) judgeUnnamed(path string, then entry, how string) verdict {
 
 // isInGit reports whether a path is in a project that git knows, or knew for the plan.
 func (g *Guard) isInGit(path string) bool {
-	return slices.ContainsFunc(g.extent.workspaces(), func(top string) bool { return isWithin(path, top) && g.isTracked(top) })
+	return slices.ContainsFunc(g.extent.workspaces(), func(top string) bool { return subpath.Within(path, top) && g.isTracked(top) })
 }
 
 // isTracked reports whether git has a path, or had it for the plan.
@@ -197,5 +199,3 @@ func isOwnOutput(path string) bool {
 		return err == nil && os.SameFile(file, info)
 	})
 }
-
-func isWithin(path, dir string) bool { return strings.HasPrefix(path+"/", dir+"/") }

@@ -3,6 +3,8 @@ package planinput
 import (
 	"fmt"
 	"slices"
+
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 )
 
 // Program is one that finds files by itself, as make does. If it runs in the project, it may read all of it.
@@ -23,11 +25,11 @@ func (e *Extent) workspaces() []string {
 }
 
 func (e *Extent) isInWorkspace(path string) bool {
-	return slices.ContainsFunc(e.workspaces(), func(dir string) bool { return isWithin(path, dir) })
+	return slices.ContainsFunc(e.workspaces(), func(dir string) bool { return subpath.Within(path, dir) })
 }
 
 func (e *Extent) isInProject(path string) bool {
-	return slices.ContainsFunc(e.Tops, func(top string) bool { return isWithin(path, top) })
+	return slices.ContainsFunc(e.Tops, func(top string) bool { return subpath.Within(path, top) })
 }
 
 // admitPrograms compares all that the programs may read. After the first one, a difference may be its work,
@@ -38,7 +40,7 @@ func (g *Guard) admitPrograms(by Reader, programs []Program, early bool) error {
 	for _, p := range programs {
 		for _, dir := range g.extent.workspaces() {
 			_, done := g.surveyed.Load(dir)
-			if done || !isWithin(p.Dir, dir) {
+			if done || !subpath.Within(p.Dir, dir) {
 				continue
 			}
 			t := treeComparison{guard: g, by: by, tree: Tree{Path: dir, Excludes: isOutput}, use: unknown}

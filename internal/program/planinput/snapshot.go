@@ -13,6 +13,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 )
 
 // A project may lie in a large directory. What does not fit is not pinned.
@@ -296,7 +298,7 @@ func isLoop(dir string) bool {
 
 // isKernelState reports whether a path shows the state of the machine. Like a fact, that is not pinned.
 func isKernelState(path string) bool {
-	return strings.HasPrefix(path+"/", "/proc/") || strings.HasPrefix(path+"/", "/sys/")
+	return subpath.Within(path, "/proc") || subpath.Within(path, "/sys")
 }
 
 // describe returns the entry of a path without its sum, and whether it exists.

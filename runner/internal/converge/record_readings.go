@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/runner/internal/session/recordscript"
 )
@@ -94,7 +95,7 @@ func (r *readings) outdate(it *item, names []string) (wasRead bool) {
 	}
 	for read, readers := range r.readers[it.host.Name] {
 		overlaps := func(name string) bool {
-			return name == read.Name || strings.HasPrefix(read.Name, name+"/") || read.Kind == effect.Tree && strings.HasPrefix(name, read.Name+"/")
+			return subpath.Within(read.Name, name) || read.Kind == effect.Tree && subpath.Below(name, read.Name)
 		}
 		if !slices.ContainsFunc(names, overlaps) {
 			continue

@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/redact/outlet"
 	"github.com/hrun-dev/hrun/internal/reporttext"
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
@@ -44,7 +45,7 @@ func (p plan) path() (path string, named bool) {
 	}
 	// All but the longest may be directories that are created on the way to it.
 	leaf := slices.MaxFunc(altered, func(a, b string) int { return len(a) - len(b) })
-	if slices.ContainsFunc(altered, func(dir string) bool { return !strings.HasPrefix(leaf+"/", dir+"/") }) {
+	if slices.ContainsFunc(altered, func(dir string) bool { return !subpath.Within(leaf, dir) }) {
 		return "", false
 	}
 	return leaf, false

@@ -11,10 +11,10 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/gotool"
 	"github.com/hrun-dev/hrun/internal/localos/fileowner"
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 )
 
 // Packages are the absolute directories that a program is built from. Those of the recipes belong to
@@ -174,7 +174,7 @@ func (b *builder) sources(packages []gotool.Package) (s sources, digest string, 
 		s.addModules(r.dir)
 	}
 	for _, p := range packages {
-		if !p.Standard && !strings.HasPrefix(p.Dir, b.env.GOMODCACHE+string(filepath.Separator)) {
+		if !p.Standard && !subpath.Below(p.Dir, b.env.GOMODCACHE) {
 			s.add(p.Dir, append(p.EmbedPatterns, "*.go", "*.[chs]")...)
 			s.addFiles(p.Module.GoMod)
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/walk"
 	"github.com/hrun-dev/hrun/internal/localos/paths"
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 	"github.com/hrun-dev/hrun/internal/text/wordscan"
 	"github.com/hrun-dev/hrun/internal/value"
 )
@@ -31,7 +32,7 @@ func Playbook(file string, o Options) (*Package, error) {
 	p.assetOf = func(file string) bool {
 		top, _, nested := strings.Cut(file, "/")
 		return nested && (p.keep[top] || slices.Contains(strings.Fields("files templates library module_utils"), top) || strings.HasSuffix(top, "_plugins")) ||
-			slices.Contains(mentioned, file) || slices.ContainsFunc(roles, func(dir string) bool { return isBelow(file, dir) })
+			slices.Contains(mentioned, file) || slices.ContainsFunc(roles, func(dir string) bool { return subpath.Below(file, dir) })
 	}
 	var stages []string
 	for _, play := range plays {
@@ -64,11 +65,6 @@ func Playbook(file string, o Options) (*Package, error) {
 	}
 	p.preamble = "// Recipe has a stage for each play.\ntype Recipe struct{}\n\n// Build adds the stages.\nfunc (Recipe) Build(p *recipes.Play) error {\n" + strings.Join(stages, "\n") + "return nil\n}\n"
 	return p.finish("recipe", filepath.Base(file), test("Recipe", "Recipe{}", "", groups, p.units...))
-}
-
-func isBelow(file, dir string) bool {
-	rest, ok := strings.CutPrefix(file, dir)
-	return ok && strings.HasPrefix(rest, "/")
 }
 
 // playUnit returns the unit of a play, whose handlers run after each of its sections.

@@ -17,6 +17,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/config/ansiblecfg"
 	"github.com/hrun-dev/hrun/internal/localos/paths"
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -143,15 +144,11 @@ func (s source) keepsApart(dir, real string) error {
 		}
 	}
 	for _, path := range own {
-		if source := resolved(path); within(real, source) || within(source, real) {
+		if source := resolved(path); subpath.Within(real, source) || subpath.Within(source, real) {
 			return cmderr.Usagef("-o %s overlaps with %s, which is being converted; choose another directory", dir, s.loader.Shown(path))
 		}
 	}
 	return nil
-}
-
-func within(path, dir string) bool {
-	return path == dir || strings.HasPrefix(path, strings.TrimSuffix(dir, "/")+"/")
 }
 
 // resolved returns an absolute path without symbolic links, even if its end does not exist. As for the

@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hosttask/fileattr"
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -177,7 +178,7 @@ func (m mirror) plan(src hostfile.Path) (all []tasks.Task, changes []string, err
 	var replaced []string // links and files in place of a directory; what lies below them is not in dest
 	for _, it := range items {
 		old, exists := there[it.Name]
-		if slices.ContainsFunc(replaced, func(dir string) bool { return strings.HasPrefix(it.Name, dir+"/") }) {
+		if slices.ContainsFunc(replaced, func(dir string) bool { return subpath.Below(it.Name, dir) }) {
 			if m.ignoreExisting { // the link or file stays
 				continue
 			}

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -101,7 +102,7 @@ func (e *Entry) membersBelow(tree string) string {
 	}
 	var list strings.Builder
 	for _, name := range e.members {
-		if rest, isBelow := strings.CutPrefix(path.Clean(name), path.Clean(tree)+"/"); isBelow {
+		if rest, isBelow := subpath.Cut(path.Clean(name), path.Clean(tree)); isBelow {
 			list.WriteString(rest + "\n")
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/hosttask/initsys"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/redact/outlet"
+	"github.com/hrun-dev/hrun/internal/text/subpath"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/service"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -169,7 +170,7 @@ func subjectOf(r effect.Resource) subject {
 
 // holds reports whether both are paths, and the other is below s.
 func (s subject) holds(other subject) bool {
-	return s.kind == string(effect.Path) && other.kind == s.kind && strings.HasPrefix(other.name, s.name+"/")
+	return s.kind == string(effect.Path) && other.kind == s.kind && subpath.Below(other.name, s.name)
 }
 
 // files notes the results of the task's model. They replace what earlier tasks have left there.
