@@ -88,10 +88,10 @@ func (f *File) isMap(e ast.Expr, declaration ast.Node) bool {
 		return isDeclaredAsMap(e.Sel.Name, files...)
 	case *ast.Ident:
 		values := valuesOf(e.Name, declaration)
-		if len(values) == 1 && values[0] != nil && !isName(values[0]) {
-			return f.isMap(values[0], declaration)
+		if len(values) == 0 || slices.Contains(values, nil) || slices.ContainsFunc(values, isName) {
+			return isDeclaredAsMap(e.Name, declaration)
 		}
-		return isDeclaredAsMap(e.Name, declaration)
+		return !slices.ContainsFunc(values, func(value ast.Expr) bool { return !f.isMap(value, declaration) })
 	}
 	return false
 }

@@ -87,16 +87,18 @@ func TestLoopsAroundALine(t *testing.T) {
 		"func f(p *Play) { for range all {@} }; func (r *Role) On(h *Host) { h.Do(r.t) }": Independent,
 		"func f(p *Play) {@ for range all { // edited since it was compiled":              MayDepend,
 
-		"func f(p *Play, all map[string]int) { for k := range all {@} }":                     Independent,
-		"func f(p *Play) { all := make(map[string]int); for k := range all {@} }":            Independent,
-		"func f(p *Play) { for k := range maps.Keys(all) {@} }":                              Independent,
-		"func f(p *Play) { for k := range all() {@} }; func all() map[int]int { return m }":  Independent,
-		"func f(p *Play) { for i, k := range slices.Collect(maps.Keys(all)) {@} }":           MayDepend,
-		"func f(p *Play, all []string) { for i := range all {@} }":                           MayDepend,
-		"func f(p *Play) { for i := range r.Names {@} }; type Recipe struct { Names []int }": MayDepend,
-		"func f(p *Play) { all := all{}; for i := range all {@} }":                           MayDepend,
-		"func f(p *Play) { all := map[int]int{}; for k := range all {@} }":                   Independent,
-		"func f(p *Play) { a := b; b := a; for i := range a {@} }":                           MayDepend,
+		"func f(p *Play, all map[string]int) { for k := range all {@} }":                      Independent,
+		"func f(p *Play) { all := make(map[string]int); for k := range all {@} }":             Independent,
+		"func f(p *Play) { for k := range maps.Keys(all) {@} }":                               Independent,
+		"func f(p *Play) { for k := range all() {@} }; func all() map[int]int { return m }":   Independent,
+		"func f(p *Play) { for i, k := range slices.Collect(maps.Keys(all)) {@} }":            MayDepend,
+		"func f(p *Play, all []string) { for i := range all {@} }":                            MayDepend,
+		"func f(p *Play) { for i := range r.Names {@} }; type Recipe struct { Names []int }":  MayDepend,
+		"func f(p *Play) { all := all{}; for i := range all {@} }":                            MayDepend,
+		"func f(p *Play) { all := map[int]int{}; for k := range all {@} }":                    Independent,
+		"func f(p *Play) { m := map[int]int{}; m = make(map[int]int); for k := range m {@} }": Independent,
+		"func f(p *Play) { { m := map[int]int{} }; m := []int{}; for i := range m {@} }":      MayDepend,
+		"func f(p *Play) { a := b; b := a; for i := range a {@} }":                            MayDepend,
 	} {
 		source = strings.Replace(source, "@", call, 1)
 		if got := Parse([]byte("package p\n"+source), nil).TurnsAt(3); got != want {
