@@ -197,7 +197,7 @@ func TestNoHostGoesByAFactThatCannotBeReadAgain(t *testing.T) {
 
 func TestFactsAreReadAgainInTheirAccounts(t *testing.T) {
 	t.Parallel()
-	testenv.NeedRoot(t)
+	testenv.NeedListed(t, "root", "sudo")
 	l := newLab(t, "a", "b")
 	for _, dir := range []string{filepath.Dir(l.dir), l.dir, l.path("b", "")} {
 		err := os.Chmod(dir, 0o777)
