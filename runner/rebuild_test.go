@@ -174,20 +174,3 @@ func TestRandomValueAfterADeferredTaskIsRefused(t *testing.T) {
 	}
 }
 
-func TestStepThatANewBuildLeavesOutWarns(t *testing.T) {
-	t.Parallel()
-	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
-		a.locally(p, "build", a.compile(""))
-		if _, err := os.Stat(a.dir + "/dist"); err == nil {
-			return nil
-		}
-		return a.onWeb(p, func(h *recipes.Host) { h.Do(command.Run{Name: "script", Script: "cp dist/app out", Directory: a.dir}) })
-	})
-	for _, warns := range []bool{true, false} {
-		result, err := a.client.Apply(t.Context(), a)
-		a.expectShipped(result, err)
-		if strings.Contains(fmt.Sprint(result.Warnings), "command script on web runs with the local files from before") != warns {
-			t.Errorf("warnings: %q", result.Warnings)
-		}
-	}
-}

@@ -23,6 +23,15 @@ func asRole(build func(h *recipes.Host)) recipes.RoleFunc {
 	return func(h *recipes.Host) error { build(h); return nil }
 }
 
+func adding(all ...tasks.Task) recipes.RoleFunc {
+	return func(h *recipes.Host) error {
+		for _, t := range all {
+			h.Task(t)
+		}
+		return nil
+	}
+}
+
 // word returns a task that keeps a word in a file of a host.
 func (l *lab) word(host, file, want string) cell { return cell{Path: l.path(host, file), Want: want} }
 

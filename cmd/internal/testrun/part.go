@@ -11,6 +11,9 @@ const docTests = "internal/dev/doctest"
 // archTests is the package whose tests read the source of all others.
 const archTests = "internal/dev/archtest"
 
+// rebuildTests is a package without code of its own, whose tests use the engine from several goroutines.
+const rebuildTests = "runner/rebuildtest"
+
 // manualTest runs the commands of the manual.
 const manualTest = docTests + ".TestManual"
 

@@ -157,7 +157,7 @@ func (s *source) jobsOf(p parts.Part, all []parts.Part) (jobs []job, tests []dec
 			if len(run) == 0 {
 				continue
 			}
-			j := job{what: fmt.Sprint(p.Name, ", without machines,"), race: s.starts[pkg] || s.guards[pkg] || isNested(pkg), skip: strings.Join(skip, "|"), flags: flags, variables: variables}
+			j := job{what: fmt.Sprint(p.Name, ", without machines,"), race: s.mayRace(pkg), skip: strings.Join(skip, "|"), flags: flags, variables: variables}
 			if len(variables) > 0 { // another part has these tests with the race detector
 				j.race = false
 			}

@@ -123,6 +123,11 @@ func (s *source) racing(pkg string) bool {
 	return s.starts[pkg] || s.guards[pkg] && s.testsStart[pkg]
 }
 
+// mayRace reports whether "soak" uses the race detector on a package.
+func (s *source) mayRace(pkg string) bool {
+	return s.starts[pkg] || s.guards[pkg] || isNested(pkg) || pkg == rebuildTests
+}
+
 func startsGoroutines(file *ast.File) (found bool) {
 	ast.Inspect(file, func(n ast.Node) bool {
 		switch n := n.(type) {
@@ -178,7 +183,7 @@ func (s *source) declared(kinds ...kind) []declaration {
 // are not left for the end, when nothing else runs beside them.
 func packagesOf(tests []declaration) (packages []string) {
 	longest := []string{
-		"runner", "recipes/playbook", "runner/internal/session/wire", docTests, "tasks/packages", "cmd/hrun/clitest", "files", "recipes/keepalived",
+		"runner", rebuildTests, "recipes/playbook", "runner/internal/session/wire", docTests, "tasks/packages", "cmd/hrun/clitest", "files", "recipes/keepalived",
 		"recipes/vm/virtualbox", "tasks/guard", "tasks/outage",
 		"recipes/hapx", "internal/e2e/cluster", "recipes/vrrp", "internal/e2e", "recipes/vm",
 	}
