@@ -173,4 +173,3 @@ func TestRandomValueAfterADeferredTaskIsRefused(t *testing.T) {
 		}
 	}
 }
-
