@@ -163,20 +163,33 @@ func TestRunFailsIfAReadWritesAFileBeforeAChange(t *testing.T) {
 }
 
 // lookupStagePublisher is like [stagePublisher], with a lookup.
-type lookupStagePublisher struct{ Page, Live string }
+type lookupStagePublisher struct{ Page, Live, Host string }
 
 func (r lookupStagePublisher) Build(p *recipes.Play) error {
-	return p.On("web", asRole(func(h *recipes.Host) {
+	host, listed := p.Inventory.Host(r.Host)
+	if !listed {
+		host = recipes.ControlNode(p.Inventory)
+	}
+	p.Stage("publish", []inventory.Host{host}, asRole(func(h *recipes.Host) {
 		playbook.Task(h, `debug: {msg: "{{ lookup('pipe', script) }}"}`, vars.Named("script", "printf new >"+string(sh.Word(r.Page))))
 		h.Do(file.Content{Path: r.Live, Body: string(recipes.Must(os.ReadFile(r.Page)))})
 	}))
+	return nil
 }
 
-func TestRunFailsIfALookupWritesAFileBeforeAChange(t *testing.T) {
+func TestRunFailsIfALookupWritesAFileOfItsOwnStage(t *testing.T) {
 	t.Parallel()
-	a := newArtifact(t, nil)
-	a.write("dist/app", "old")
-	a.expectStaleOnce(lookupStagePublisher{a.dir + "/dist/app", a.dir + "/out/app"})
+	for _, host := range []string{"web", "ControlNode"} {
+		for _, live := range []string{"old", "older"} { // only the second makes the stage report a change
+			t.Run(host+" has "+live, func(t *testing.T) {
+				t.Parallel()
+				a := newArtifact(t, nil)
+				a.write("dist/app", "old")
+				a.write("out/app", live)
+				a.expectStaleOnce(lookupStagePublisher{a.dir + "/dist/app", a.dir + "/out/app", host})
+			})
+		}
+	}
 }
 
 func (a *artifact) expectStaleOnce(r recipes.Recipe) {

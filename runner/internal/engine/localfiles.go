@@ -125,7 +125,7 @@ type comparison struct {
 	later    stepid.Values // see [difference]
 	newOnly  bool          // no step can be outdated, so no function of After needs a made-up result
 
-	writingReads []converge.LocalChange // before the changes; see [comparison.noteWritingReads]
+	writingReads []converge.LocalChange // see [comparison.noteWritingReads]
 
 	use map[string]converge.StepUse // by host; see [comparison.used]
 

@@ -41,8 +41,8 @@ func hasYAML(s *recipes.Stage) bool {
 }
 
 // noteWritingReads finds out whether the reads of a stage have written a file. If the stage reports no change, they
-// become its changes. Otherwise the steps that follow them are compared too. That would fail a step which rewrites its
-// own input, such as a counter, so it needs stronger evidence.
+// become its changes. The steps that follow them are compared too. If there is a change, that would fail a step which
+// rewrites its own input, such as a counter, so it needs stronger evidence.
 func (c *comparison) noteWritingReads(reads converge.LocalReads) {
 	if reads.IsEmpty() || c.watchedSince.IsZero() || c.done[c.at].ReadOnly() || !c.mayUseFiles() {
 		return
@@ -55,6 +55,7 @@ func (c *comparison) noteWritingReads(reads converge.LocalReads) {
 	case len(unreported) == 0:
 	case len(c.changes) == 0 && c.mayHaveWritten(unreported):
 		c.changes = unreported
+		c.writingReads = unreported
 	case len(c.changes) > 0 && c.inputChangedBefore(reads.Until):
 		c.writingReads = unreported
 	}
