@@ -88,10 +88,11 @@ func (f *File) isMap(e ast.Expr, declaration ast.Node) bool {
 		return isDeclaredAsMap(e.Sel.Name, files...)
 	case *ast.Ident:
 		values := valuesOf(e.Name, declaration)
-		if len(values) == 0 || slices.Contains(values, nil) || slices.ContainsFunc(values, isName) {
-			return isDeclaredAsMap(e.Name, declaration)
+		mayBeOther := func(value ast.Expr) bool { return value == nil || isName(value) || !f.isMap(value, declaration) }
+		if len(values) > 0 && !slices.ContainsFunc(values, mayBeOther) {
+			return true
 		}
-		return !slices.ContainsFunc(values, func(value ast.Expr) bool { return !f.isMap(value, declaration) })
+		return isDeclaredAsMap(e.Name, declaration)
 	}
 	return false
 }

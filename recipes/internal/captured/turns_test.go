@@ -98,6 +98,7 @@ func TestLoopsAroundALine(t *testing.T) {
 		"func f(p *Play) { all := map[int]int{}; for k := range all {@} }":                    Independent,
 		"func f(p *Play) { m := map[int]int{}; m = make(map[int]int); for k := range m {@} }": Independent,
 		"func f(p *Play) { { m := map[int]int{} }; m := []int{}; for i := range m {@} }":      MayDepend,
+		"func f(p *Play) { var m map[int]int = x.A(); m = x.B(); for k := range m {@} }":      Independent,
 		"func f(p *Play) { a := b; b := a; for i := range a {@} }":                            MayDepend,
 	} {
 		source = strings.Replace(source, "@", call, 1)
