@@ -5,8 +5,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-
-	"github.com/hrun-dev/hrun/internal/text/subpath"
 )
 
 // summary is the latest entry of each path and unit, as of some run.
@@ -69,7 +67,7 @@ func (s *summary) removedWith(dir Entry) (below []Latest) {
 		return nil
 	}
 	for name, l := range s.paths {
-		if subpath.Below(name, dir.Path) && l.Left.Type != Absent {
+		if Below(name, dir.Path) && l.Left.Type != Absent {
 			below = append(below, l)
 		}
 	}

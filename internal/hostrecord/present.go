@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/text/subpath"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -128,7 +127,7 @@ func (r *Record) Edits(change Intent) (edits []Edit) {
 	named := slices.Concat(change.Paths, change.Trees)
 	for _, name := range slices.Sorted(maps.Keys(r.edits)) {
 		e := r.edits[name]
-		holds := func(tree string) bool { return subpath.Below(e.Path, tree) || subpath.Below(e.Name, tree) }
+		holds := func(tree string) bool { return Below(e.Path, tree) || Below(e.Name, tree) }
 		isNamed := slices.Contains(named, e.Path) || slices.Contains(named, e.Name) && r.names[e.Name] == e.Path
 		if isNamed && !r.survives(e, change) || e.Created && slices.ContainsFunc(change.Trees, holds) {
 			edits = append(edits, e)

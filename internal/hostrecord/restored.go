@@ -4,8 +4,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/hrun-dev/hrun/internal/text/subpath"
 )
 
 // RestoredPrefix starts the file name of a [Restored], and has the version of its format.
@@ -68,7 +66,7 @@ func (r Restored) AffectsUnit(name string) bool {
 // Affects reports whether the undo has changed a path or, for a tree, anything below it.
 func (r Restored) Affects(name string, tree bool) bool {
 	matches := func(own string) bool {
-		return own == name || tree && subpath.Below(own, name) || r.Aspect == TypeAspect && subpath.Below(name, own)
+		return own == name || tree && Below(own, name) || r.Aspect == TypeAspect && Below(name, own)
 	}
 	return matches(r.Path) || r.Name != "" && matches(r.Name)
 }

@@ -10,7 +10,6 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program/planinput"
-	"github.com/hrun-dev/hrun/internal/text/subpath"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -76,7 +75,7 @@ func (l *Log) NoteUnknownWork() {
 
 func (l *Log) mayBeWritten(path string) bool {
 	for output := range l.outputs.Range {
-		if subpath.Within(path, output.(string)) || subpath.Within(output.(string), path) {
+		if planinput.Within(path, output.(string)) || planinput.Within(output.(string), path) {
 			return true
 		}
 	}

@@ -9,7 +9,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program/planinput"
-	"github.com/hrun-dev/hrun/internal/text/subpath"
 )
 
 // Work collects the files that a task or a lookup names on the control node. A name may be a pattern, or
@@ -75,7 +74,7 @@ func (w *Work) Runs(program string) {
 	}
 	dir := filepath.Clean(w.dir)
 	w.found.Programs = append(w.found.Programs, planinput.Program{Name: program, Dir: dir})
-	if strings.HasPrefix(w.dir, w.home+"/") && !subpath.Within(dir, w.home) {
+	if strings.HasPrefix(w.dir, w.home+"/") && !planinput.Within(dir, w.home) {
 		w.found.Nearby = append(w.found.Nearby, dir)
 	}
 }
@@ -86,7 +85,7 @@ const aCommand = "a command"
 // inputs leaves out what the work has written so far.
 func (w *Work) inputs(names ...string) []string {
 	return slices.DeleteFunc(w.resolve(names), func(path string) bool {
-		return slices.ContainsFunc(w.found.Writes, func(output string) bool { return subpath.Within(path, output) && !subpath.Within(w.home, output) })
+		return slices.ContainsFunc(w.found.Writes, func(output string) bool { return planinput.Within(path, output) && !planinput.Within(w.home, output) })
 	})
 }
 

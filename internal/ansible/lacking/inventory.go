@@ -10,7 +10,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/config/ansiblecfg"
 	"github.com/hrun-dev/hrun/internal/config/roster"
 	"github.com/hrun-dev/hrun/internal/localos/paths"
-	"github.com/hrun-dev/hrun/internal/text/subpath"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -133,5 +132,5 @@ func (l layers) has(layer string, d roster.Definition) bool {
 }
 
 func isIn(dirs []string, d roster.Definition) bool {
-	return slices.ContainsFunc(dirs, func(dir string) bool { return subpath.Below(paths.Abs(d.Node.Place.File), paths.Abs(dir)) })
+	return slices.ContainsFunc(dirs, func(dir string) bool { return strings.HasPrefix(paths.Abs(d.Node.Place.File), paths.Abs(dir)+"/") })
 }

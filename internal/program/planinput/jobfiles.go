@@ -128,7 +128,7 @@ func (g *Guard) judgeUnnamed(path string, then entry, how string) verdict {
 
 // isInGit reports whether a path is in a project that git knows, or knew for the plan.
 func (g *Guard) isInGit(path string) bool {
-	return slices.ContainsFunc(g.extent.workspaces(), func(top string) bool { return subpath.Within(path, top) && g.isTracked(top) })
+	return slices.ContainsFunc(g.extent.workspaces(), func(top string) bool { return Within(path, top) && g.isTracked(top) })
 }
 
 // isTracked reports whether git has a path, or had it for the plan.
@@ -199,3 +199,7 @@ func isOwnOutput(path string) bool {
 		return err == nil && os.SameFile(file, info)
 	})
 }
+
+// Within reports whether a path is a directory or lies below it. The root contains only itself, or the whole machine
+// would be part of a project in it.
+func Within(path, dir string) bool { return path == dir || dir != "/" && subpath.Within(path, dir) }

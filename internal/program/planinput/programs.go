@@ -3,8 +3,6 @@ package planinput
 import (
 	"fmt"
 	"slices"
-
-	"github.com/hrun-dev/hrun/internal/text/subpath"
 )
 
 // Program is one that finds files by itself, as make does. If it runs in the project, it may read all of it.
@@ -25,11 +23,11 @@ func (e *Extent) workspaces() []string {
 }
 
 func (e *Extent) isInWorkspace(path string) bool {
-	return slices.ContainsFunc(e.workspaces(), func(dir string) bool { return subpath.Within(path, dir) })
+	return slices.ContainsFunc(e.workspaces(), func(dir string) bool { return Within(path, dir) })
 }
 
 func (e *Extent) isInProject(path string) bool {
-	return slices.ContainsFunc(e.Tops, func(top string) bool { return subpath.Within(path, top) })
+	return slices.ContainsFunc(e.Tops, func(top string) bool { return Within(path, top) })
 }
 
 // admitPrograms compares all that the programs may read. After the first one, a difference may be its work,
@@ -40,7 +38,7 @@ func (g *Guard) admitPrograms(by Reader, programs []Program, early bool) error {
 	for _, p := range programs {
 		for _, dir := range g.extent.workspaces() {
 			_, done := g.surveyed.Load(dir)
-			if done || !subpath.Within(p.Dir, dir) {
+			if done || !Within(p.Dir, dir) {
 				continue
 			}
 			t := treeComparison{guard: g, by: by, tree: Tree{Path: dir, Excludes: isOutput}, use: unknown}

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/localos/paths"
-	"github.com/hrun-dev/hrun/internal/text/subpath"
 )
 
 // The keys of [Places].
@@ -192,7 +191,7 @@ func (r *Relocation) paths(path string) (all []string) {
 func (r *Relocation) shown(path string) string {
 	if r != nil {
 		for _, top := range r.now {
-			if rest, ok := subpath.Cut(path, top); ok {
+			if rest, ok := strings.CutPrefix(path, top+"/"); ok {
 				return rest
 			}
 		}

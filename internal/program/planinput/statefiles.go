@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/localos/paths"
-	"github.com/hrun-dev/hrun/internal/text/subpath"
 )
 
 // Many CI jobs keep their home or their caches in the checkout. Every run of hrun writes there, the one that
@@ -56,7 +55,7 @@ func (e *Extent) inWorkspaces(all []string) map[string]bool {
 			for top, spelled := range map[string]string{dir: path, paths.Real(dir) + "/": paths.Real(path)} {
 				rest, _ := filepath.Rel(top, spelled) // both are absolute
 				place := filepath.Join(dir, rest)
-				hasTop := slices.ContainsFunc(e.Tops, func(top string) bool { return subpath.Within(top, place) })
+				hasTop := slices.ContainsFunc(e.Tops, func(top string) bool { return Within(top, place) })
 				if filepath.IsLocal(rest) && !hasTop {
 					found[place] = true
 				}
@@ -80,7 +79,7 @@ func (t *treeComparison) isState(path string) bool {
 	}
 	isOther := func(child string) bool { return !g.isClutter(child) && !t.isState(child) }
 	for place := range t.state {
-		if subpath.Within(place, path) && path != t.tree.Path {
+		if Within(place, path) && path != t.tree.Path {
 			return !g.isTracked(path) && !slices.ContainsFunc(g.childrenOf(path), isOther)
 		}
 	}

@@ -10,7 +10,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/text/subpath"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/runner/internal/session/recordscript"
 )
@@ -95,7 +94,7 @@ func (r *readings) outdate(it *item, names []string) (wasRead bool) {
 	}
 	for read, readers := range r.readers[it.host.Name] {
 		overlaps := func(name string) bool {
-			return subpath.Within(read.Name, name) || read.Kind == effect.Tree && subpath.Below(name, read.Name)
+			return name == read.Name || hostrecord.Below(read.Name, name) || read.Kind == effect.Tree && hostrecord.Below(name, read.Name)
 		}
 		if !slices.ContainsFunc(names, overlaps) {
 			continue

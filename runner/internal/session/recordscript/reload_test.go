@@ -247,3 +247,15 @@ func TestConditionsThatHideNothingNeedNoFlag(t *testing.T) {
 	l.mustUndo(undo.Recipe{})
 	l.sh(`[ -z "$(ls)" ]`)
 }
+
+func TestCommandThatNamesTheRootReadsNoFile(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	l.sh(`printf A >conf`)
+	l.apply(l.version("B", `  tasks: [{command: "df /", register: space, changed_when: false},
+    {`+writeConf+`}, {command: "true", when: space.rc == 0}]`))
+	if warnings := l.mustUndo(undo.Recipe{}); strings.Contains(warnings, "conf") {
+		t.Errorf("warnings: %s", warnings)
+	}
+	l.sh(`grep A conf`)
+}

@@ -11,7 +11,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
-	"github.com/hrun-dev/hrun/internal/text/subpath"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -84,7 +83,7 @@ func (w *Writer) watched(work Work, earlier *hostrecord.Record) (paths []string)
 	isNamed := func(name string) bool {
 		return slices.ContainsFunc(work.named, func(named effect.Resource) bool {
 			top := path.Clean(named.Name)
-			return top == name || named.Kind != effect.Path && subpath.Below(name, top)
+			return top == name || named.Kind != effect.Path && hostrecord.Below(name, top)
 		})
 	}
 	for name := range w.paths {
