@@ -25,7 +25,7 @@ func (o *Options) RebuildFor(limit time.Duration) {
 // RollbackDigests returns the digests of a play's rollbacks, by ID and title.
 func RollbackDigests(play *recipes.Play) map[string]string {
 	all := map[string]string{}
-	for step, digests := range (&Job{play: play}).rollbackDigests(seal.Key{}) {
+	for step, digests := range rollbackDigests(play.Stages, seal.Key{}) {
 		if digests[0] != "" {
 			all[step.ID+" "+step.Title] = digests[0]
 		}

@@ -41,6 +41,9 @@ type Job struct {
 	play  *recipes.Play // as it was last built
 	facts recipes.Facts // that it was built with
 
+	// The stages of its last run or check. A later build may have their steps in another order, and so with other IDs.
+	scheduled []*recipes.Stage
+
 	cleanups *program.Cleanups // of its plays
 	answers  program.Answers   // to their prompts
 	values   sync.Map          // see [program.PerJob]
@@ -325,6 +328,8 @@ func (j *Job) run(ctx context.Context, pass jobPass, out report.Reporter) (Resul
 	engine.Delegated = j.delegates.add
 	j.arguments.reset()
 	engine.Defined = j.arguments.add
+	j.scheduled = nil
+	engine.Scheduled = func(from int, stages []*recipes.Stage) { j.scheduled = append(j.scheduled[:from], stages...) }
 	engine.Consent = pass.consent
 	engine.Premises = pass.premises
 	engine.Planned, engine.DriftOnly = pass.planned, pass.drift

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/savedplan/seal"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -39,6 +40,12 @@ func (j *Job) keepOrder(ctx context.Context, order *stepid.Order) (stop func()) 
 		j.preparedIn = nil
 	}
 	return func() { j.order = nil }
+}
+
+// checkedStages returns the stages as the last check has had them, followed by those that it has not reached.
+func (j *Job) checkedStages() []*recipes.Stage {
+	reached := min(len(j.scheduled), len(j.play.Stages))
+	return slices.Concat(j.scheduled, j.play.Stages[reached:])
 }
 
 // steps returns those of the last build.

@@ -220,7 +220,7 @@ func (j *Job) pinTasks(in *planinput.Inputs, planned []plan.Task) (unknown bool)
 			unknown = unknown || !whole
 		}
 	}
-	for _, stage := range j.play.Stages {
+	for _, stage := range j.checkedStages() {
 		name := Mask(stage.Name, j.Secrets()...)
 		for _, segment := range program.Unwrap(stage.Handle()) {
 			for host, part := range segment.Parts {

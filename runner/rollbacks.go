@@ -24,7 +24,7 @@ func (j *Job) savedRollbacks(key seal.Key) []string {
 	if key.ID() == "" && len(j.Secrets()) > 0 {
 		return nil
 	}
-	all := slices.Concat(slices.Collect(maps.Values(j.rollbackDigests(key)))...)
+	all := slices.Concat(slices.Collect(maps.Values(rollbackDigests(j.checkedStages(), key)))...)
 	slices.Sort(all)
 	return slices.DeleteFunc(all, func(digest string) bool { return digest == "" })
 }
@@ -41,18 +41,18 @@ func (j *Job) notingRollbacks(ctx context.Context, build jobBuild, made plan.Pla
 	}
 	return func(ctx context.Context, known recipes.Facts) (*recipes.Play, error) {
 		play, err := build(ctx, known)
-		for step, digests := range j.rollbackDigests(key) {
+		for step, digests := range rollbackDigests(j.play.Stages, key) {
 			gate.NoteRollback(step, !slices.ContainsFunc(digests, isNew))
 		}
 		return play, err
 	}
 }
 
-// rollbackDigests has a digest for each step of the last build, and several if stages share a name. It is
+// rollbackDigests has a digest for each step of the stages, and several if stages share a name. It is
 // empty unless the step is a task or a handler in a rollback, and is known before the run.
-func (j *Job) rollbackDigests(key seal.Key) map[deviation.Step][]string {
+func rollbackDigests(stages []*recipes.Stage, key seal.Key) map[deviation.Step][]string {
 	all := map[deviation.Step][]string{}
-	for _, stage := range j.play.Stages {
+	for _, stage := range stages {
 		for _, segment := range program.Unwrap(stage.Handle()) {
 			for host, part := range segment.Parts {
 				rollsBack := map[*program.Step]bool{}

@@ -41,6 +41,7 @@ type Engine struct {
 	Moved     *planinput.Relocation                                    // likewise
 	Delegated func(change report.Event, delegate string)               // likewise
 	Defined   func(change report.Event, arguments string, hidden bool) // see [converge.Config]
+	Scheduled func(from int, stages []*recipes.Stage)                  // gets the stages that run next, which replace any from that index on
 	Limit     func(host string) bool
 	LimitText string
 	Accepted  func(host string, name warning.Name) bool // see [event.Emitter]
@@ -112,6 +113,9 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 		}
 		if err == nil {
 			r.scheduler.Incomplete = len(b.results)+len(b.awaited) > 0
+			if r.engine.Scheduled != nil {
+				r.engine.Scheduled(len(b.done)-len(now), now)
+			}
 			r.stages(ctx, now, later)
 			b.collected.take(b.last, len(b.done), b.late.reads) // a run that stops has not reported its last stage
 			b.checkStoppedStage(ctx)

@@ -1,0 +1,92 @@
+package runner_test
+
+import (
+	"os"
+	"testing"
+
+	"github.com/hrun-dev/hrun/internal/dev/soak"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// A check builds a play again after the stages that lead to a result or to a missing file. That build has those
+// stages in another order than the plan shows.
+
+func inSeveralOrders(t *testing.T, test func(tenants)) {
+	t.Parallel()
+	names := newTenants(t).names
+	for range soak.Cases(8, 40) {
+		test(tenants{newLab(t, "a"), names})
+	}
+}
+
+// creating is planned if it comes first, and otherwise waits for the script before it.
+func (l tenants) creating(name string) command.Command {
+	return command.Command{Name: name, Script: l.job(name).Script + " >" + sh.Word(l.path("a", name)), Unless: sh.Cmd("grep", "-qs", name, l.path("a", "log")) + " || exit 1"}
+}
+
+// addResultStages adds a stage with a script, and another once its result is known.
+func (l tenants) addResultStages(p *recipes.Play) {
+	var step recipes.Step
+	p.Stage("ask", l.host, asRole(func(h *recipes.Host) { step = h.Task(command.Run{Name: "ask", Script: "echo done"}) }))
+	if r, known := p.Result(step); known {
+		p.Stage("answer", l.host, adding(file.Content{Path: l.path("a", "out"), Body: r.Stdout}))
+	}
+}
+
+func TestAnyOrderBeforeAResultIsAppliedAsPlanned(t *testing.T) {
+	inSeveralOrders(t, func(l tenants) {
+		l.viaFile(runner.Options{}, func(p *recipes.Play) error {
+			p.AddError(inOneRole(l, func(h *recipes.Host, name string) { h.Do(l.creating(name)) })(p))
+			l.addResultStages(p)
+			return nil
+		})
+		l.expectEachOnce()
+		l.expectText(l.read("a", "out"), "done\n")
+	})
+}
+
+func TestAnyOrderBeforeAMissingFileIsAppliedAsPlanned(t *testing.T) {
+	inSeveralOrders(t, func(l tenants) {
+		l.viaFile(runner.Options{}, func(p *recipes.Play) error {
+			p.Stage("generate", []inventory.Host{recipes.ControlNode(p.Inventory)}, asRole(func(h *recipes.Host) {
+				for _, name := range l.names() {
+					h.Do(l.creating(name))
+				}
+			}))
+			text, err := os.ReadFile(l.path("a", "ann"))
+			if err != nil {
+				return err
+			}
+			return p.On("a", adding(file.Content{Path: l.path("a", "out"), Body: string(text)}))
+		})
+		l.expectEachOnce()
+		l.expectText(l.read("a", "out"), "ann\n")
+	})
+}
+
+func TestAnyOrderBeforeAResultKeepsTheRollbacksOfAStrictPlan(t *testing.T) {
+	inSeveralOrders(t, func(l tenants) {
+		site := recipe(func(p *recipes.Play) error {
+			p.AddError(inOneRole(l, func(h *recipes.Host, name string) {
+				health := command.Run{Name: "health of " + name, Script: sh.Cmd("test", name, "!=", "bob")}
+				h.Try(adding(health)).Rollback(adding(l.conf(name)))
+			})(p))
+			l.addResultStages(p)
+			return nil
+		})
+		client := l.client(runner.Options{StrictPlan: true})
+		saved, _, err := recipes.Must(client.Prepare(t.Context(), site)).Plan(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = recipes.Must(client.Prepare(t.Context(), site)).ApplyPlan(t.Context(), saved)
+		if got := l.read("a", "bob"); err == nil || got != "1\n" {
+			t.Errorf("the rollback has left %q; error: %v", got, err)
+		}
+	})
+}
