@@ -10,6 +10,8 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/postgresql"
 )
 
 // World is the simulated hosts of a play, represented by what each probe prints. A
@@ -150,8 +152,9 @@ func (w *World) addHandler(host string, m program.Marker) {
 
 // SimulateAfter returns simulated hosts to which an earlier play has been applied,
 // to show the effect of changing a recipe or its parameters. Tasks of the two plays
-// are matched by name. The earlier release of a ship.Service is the healthy one, to
-// which a host rolls back.
+// are matched by name, but a command or a statement with another Unless or Creates is
+// due again. The earlier release of a ship.Service is the healthy one, to which a host
+// rolls back.
 func SimulateAfter(t testing.TB, earlier, play *recipes.Play) *World {
 	t.Helper()
 	before, w := Simulate(t, earlier), Simulate(t, play)
@@ -214,12 +217,25 @@ func (w *World) applied(host string, s *program.Step) {
 		if sampler, ok := done.task.(tasks.Sampler); ok {
 			_, after := sampler.Sample()
 			for _, p := range w.work()[[2]string{host, s.Title}] {
-				if s.Flow == nil || p.at == done.at { // a module's call is the same only with the same arguments
+				// The sample of a module's call or of a guard only says that the work is done, and not which.
+				isSame := s.Flow == nil && guardOf(p.task) == guardOf(done.task)
+				if isSame || p.at == done.at {
 					w.done(p.at, p.name(), after)
 				}
 			}
 		}
 	}
+}
+
+// guardOf returns the fields that tell whether a script has run. They are empty for any other task.
+func guardOf(t tasks.Task) (fields [3]string) {
+	switch t := t.(type) {
+	case command.Command:
+		return [3]string{string(t.Unless), t.Creates, t.Removes}
+	case postgresql.Statement:
+		return [3]string{t.Unless}
+	}
+	return fields
 }
 
 // Prints sets what the task's probe prints on the host, until the task is applied.
