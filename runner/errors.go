@@ -70,6 +70,7 @@ func Hint(err error) string { return fault.Hint(err, fault.Command) }
 
 // ExitCode returns the code that the hrun command exits with for the error of a run: 2 if
 // a task failed or a host is locked, or else 3 if a change was refused, or else 4 if a
-// host was unreachable. It is 1 if no host is at fault, and 0 for nil. The command turns that 1
-// into 2 if a task has changed a host.
+// host was unreachable. It is 1 if no host is at fault, and 0 for nil. In place of that 1, the
+// command exits with 3 for a plan that is out of date, with 5 for a pattern without a match, and with 2
+// if a task has changed a host.
 func ExitCode(err error) int { return fault.ExitCode(err) }
