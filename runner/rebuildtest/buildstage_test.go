@@ -10,6 +10,8 @@ import (
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -95,5 +97,23 @@ func TestBuildThatTagsLeaveOutWarns(t *testing.T) {
 		if err != nil || strings.Contains(fmt.Sprint(result.Warnings), "stage build is skipped") != c.warns {
 			t.Errorf("%s: warnings %q, error %v", name, result.Warnings, err)
 		}
+	}
+}
+
+func TestCheckExpectsAMissingFileFromTheLatestLocalChange(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		a.locally(p, "prepare", command.Run{Name: "tidy up", Script: "true"})
+		a.locally(p, "build", a.compile(""))
+		return a.ship(p)
+	})
+	var why error
+	_, err := recipes.Must(a.client.Prepare(t.Context(), a)).Check(t.Context(), report.Func(func(e report.Event) {
+		if e.Task == "stages that need app" {
+			why = e.Err
+		}
+	}))
+	if err != nil || !strings.Contains(fmt.Sprint(why), "command script") {
+		t.Errorf("the file waits because %v; error: %v", why, err)
 	}
 }

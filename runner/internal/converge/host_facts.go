@@ -116,7 +116,7 @@ func (h *Host) PostponeFact(n recipes.Need) {
 		why = dependsOn(it.step.Title)
 	}
 	if program.AwaitedFile(n.Name) != "" {
-		why = waitError{why: "it does not exist yet, and may come from", step: h.fleet.local.planned}
+		why = waitError{why: "it does not exist yet, and may come from", step: h.fleet.local.latest}
 	}
 	_ = reportFact(h, n, report.Waiting, why)
 }

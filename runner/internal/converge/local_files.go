@@ -69,6 +69,8 @@ type localChanges struct {
 
 	// Check mode: the names of such changes in earlier stages, or "".
 	planned, forOthers, scriptForOthers string
+
+	latest string // like planned, but from the last stage that has such a change
 }
 
 // SharesKernel reports whether the host is the control node under any name, or a container that may
@@ -127,6 +129,9 @@ func (f *Fleet) TakeLocalChanges() (changes []LocalChange, branches []LocalBranc
 	l := &f.local
 	changes, taken := l.inStage, l.branches
 	l.inStage, l.branches = nil, nil
+	if len(changes) > 0 {
+		l.latest = ""
+	}
 	changed := map[*program.Step]bool{}
 	for _, c := range changes {
 		changed[c.step] = true
@@ -154,6 +159,7 @@ func (f *Fleet) TakeLocalChanges() (changes []LocalChange, branches []LocalBranc
 func (l *localChanges) plan(c LocalChange) {
 	name := change{title: c.step.Mention(), host: c.Host}.String()
 	l.planned = max(l.planned, name)
+	l.latest = max(l.latest, name)
 	if c.forOthers {
 		l.forOthers = max(l.forOthers, name)
 	}
