@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes/internal/segmenttest"
 	"github.com/hrun-dev/hrun/recipes/recipestest"
@@ -124,6 +125,7 @@ func load(t *testing.T, on *segmenttest.Node, n Node) {
 }
 
 func TestFirewallFiltersPackets(t *testing.T) {
+	testenv.NeedPrograms(t, "/usr/sbin/nft")
 	_, nodes := segmenttest.New(t, 2)
 	node, outside := nodes[0], nodes[1]
 	outside.Run("for i in 4 5 6; do ip address add 192.0.2.$i/24 dev eno1; done")
@@ -198,6 +200,7 @@ func TestInvalidParameters(t *testing.T) {
 // keepalived sends from the first address of its interface, which may be outside
 // the network of hrun_address. Dropping that would cause split-brain.
 func TestFirewallAcceptsVRRPFromAnotherAddressOfAPeer(t *testing.T) {
+	testenv.NeedPrograms(t, "/usr/sbin/nft")
 	_, nodes := segmenttest.New(t, 2)
 	node, peer := nodes[0], nodes[1]
 	node.Run("ip address add 224.0.0.18/32 dev eno1 autojoin")

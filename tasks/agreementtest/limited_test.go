@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/cron"
 	"github.com/hrun-dev/hrun/tasks/hostname"
@@ -57,6 +58,7 @@ func TestCheckKnowsWhatIsReadOnly(t *testing.T) {
 }
 
 func TestCheckKnowsWhichProgramsAreMissing(t *testing.T) {
+	testenv.NeedPrograms(t, "/usr/sbin/nft")
 	h := host(t, "dash")
 	limit(h, "for p in useradd nft; do mount --bind /dev/null /usr/sbin/$p || exit; done")
 	refuses(t, h, "no useradd(8)", user.Group{Name: "new"}, user.Group{Name: "web", Absent: true}, user.User{Name: "new"})

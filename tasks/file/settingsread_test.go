@@ -79,7 +79,7 @@ for name in sys.argv[1:]:
 
 func TestSSHDReadsSettings(t *testing.T) {
 	testenv.NeedRoot(t)
-	testenv.NeedPrograms(t, "ssh-keygen")
+	testenv.NeedPrograms(t, "/usr/sbin/sshd", "ssh-keygen")
 	key := t.TempDir() + "/host"
 	if out, err := exec.Command("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)

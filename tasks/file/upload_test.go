@@ -88,7 +88,7 @@ func TestUploadCutShort(t *testing.T) {
 
 // Large files are hashed by openssl, but do not depend on it.
 func TestUploadWithAndWithoutOpenSSL(t *testing.T) {
-	testenv.NeedPrograms(t, "openssl")
+	testenv.NeedPrograms(t, "busybox", "openssl")
 	large := local(t, 2<<20)
 	for name, commands := range map[string]map[string]string{
 		"works":   {"openssl": `[ "$*" = "dgst -sha256 -r" ] && s=$(busybox sha256sum) && echo "${s%% *} *stdin"`, "sha256sum": "exit 1"},

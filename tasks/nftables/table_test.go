@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -26,6 +27,7 @@ const rules = `
 
 // The task compares with the rules as the real nft prints them, here in a private network namespace.
 func TestTableConforms(t *testing.T) {
+	testenv.NeedPrograms(t, "/usr/sbin/nft")
 	filter := func(table Table) func(string) tasks.Task {
 		return func(root string) tasks.Task {
 			table := table
@@ -61,6 +63,7 @@ func TestTableConforms(t *testing.T) {
 
 // firewalld may reject what a table accepts. The task warns of that before and after the change.
 func TestTableWarnsOfFirewalld(t *testing.T) {
+	testenv.NeedPrograms(t, "/usr/sbin/nft")
 	h := taskstest.NewHost(t, "dash", nil)
 	h.Isolate("-n")
 	if err := h.Run("nft add table inet firewalld").Err(); err != nil {
@@ -80,6 +83,7 @@ func TestTableWarnsOfFirewalld(t *testing.T) {
 
 // Rules that cannot be compared are in sync only as long as they are not edited.
 func TestTableNotesWhatItHasSet(t *testing.T) {
+	testenv.NeedPrograms(t, "/usr/sbin/nft")
 	for _, kind := range taskstest.Kinds() {
 		h := taskstest.NewHost(t, kind, map[string]string{"unshare": "echo unshare failed >&2; exit 1"})
 		h.Isolate("-n")
@@ -104,6 +108,7 @@ func TestTableNotesWhatItHasSet(t *testing.T) {
 
 // A namespace is made only where the notes do not tell.
 func TestTableIsLookedAtCloserWhereItHasChanged(t *testing.T) {
+	testenv.NeedPrograms(t, "/usr/sbin/nft")
 	for _, kind := range taskstest.Kinds() {
 		h := taskstest.NewHost(t, kind, map[string]string{"unshare": `: >"$ROOT/asked"; exec /usr/bin/unshare "$@"`})
 		h.Isolate("-n")
@@ -147,6 +152,7 @@ func TestTableIsLookedAtCloserWhereItHasChanged(t *testing.T) {
 
 // A transaction that fails leaves the old rules.
 func TestTableIsReplacedAtOnce(t *testing.T) {
+	testenv.NeedPrograms(t, "/usr/sbin/nft")
 	h := taskstest.NewHost(t, "dash", nil)
 	h.Isolate("-n")
 	old := Table{Name: "filter", Rules: "chain input {\naccept\n}"}
@@ -164,6 +170,7 @@ func TestTableIsReplacedAtOnce(t *testing.T) {
 
 // Text is for a file that is loaded at boot, whatever the current rules are.
 func TestTextCanBeLoadedTwice(t *testing.T) {
+	testenv.NeedPrograms(t, "/usr/sbin/nft")
 	h := taskstest.NewHost(t, "dash", nil)
 	h.Isolate("-n")
 	table := Table{Name: "filter", Rules: rules}

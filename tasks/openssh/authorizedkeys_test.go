@@ -171,6 +171,7 @@ func TestOpenSSHReadsIt(t *testing.T) {
 // posh knows no operator that is not in POSIX, such as -O.
 func TestKeysOnAStrictShell(t *testing.T) {
 	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "posh")
 	h := taskstest.NewHost(t, "dash", map[string]string{"sh": `exec posh "$@"`})
 	home(map[string]string{keysFile: curve + " x"})(t, h.Root)
 	task := authorized(AuthorizedKeys{Keys: []string{one}})(h.Root)

@@ -27,7 +27,7 @@ func login(t *testing.T, h *taskstest.Host) string {
 // one does not match the client.
 func TestLogin(t *testing.T) {
 	testenv.NeedRoot(t)
-	testenv.NeedPrograms(t, "ssh-keygen")
+	testenv.NeedPrograms(t, "/usr/sbin/sshd", "ssh-keygen")
 	if err := os.MkdirAll("/run/sshd", 0o755); err != nil { // sshd wants it
 		t.Fatal(err)
 	}

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 	"github.com/hrun-dev/hrun/tasks/taskstest/debiantest"
 )
@@ -19,6 +20,7 @@ import (
 // arch is a host with the real pacman, and nothing installed.
 func arch(t testing.TB, kind string) *taskstest.Host {
 	t.Helper()
+	testenv.NeedPrograms(t, "pacman")
 	h := debiantest.NewHost(t, kind) // with a database of dpkg, which Arch has as a tool
 	for name, body := range map[string]string{
 		"etc/os-release":                        "NAME=\"Arch Linux\"\nID=arch\n",

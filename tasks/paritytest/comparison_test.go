@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/dev/soak"
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
@@ -76,6 +77,7 @@ func alike(a, b string) bool {
 }
 
 func TestSameAsAnsible(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible-playbook")
 	all := scenes(t, serve(t))
 	soak.Random(t).Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
 	for _, s := range all[:soak.Cases(1, len(all))] {

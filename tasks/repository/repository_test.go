@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 	"github.com/hrun-dev/hrun/tasks/taskstest/debiantest"
@@ -58,6 +59,7 @@ func TestRealZypperTrustsTheKey(t *testing.T) {
 // fedora is a host with directories for repositories, and none in them.
 func fedora(t testing.TB, kind string) *taskstest.Host {
 	t.Helper()
+	testenv.NeedPrograms(t, "dnf")
 	h := debiantest.NewHost(t, kind)
 	for _, name := range []string{"etc/yum.repos.d/.keep", "etc/dnf/vars/.keep", "etc/apk/keys/.keep"} {
 		debiantest.Write(t, h, name, "")

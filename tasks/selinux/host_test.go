@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 	"github.com/hrun-dev/hrun/tasks/taskstest/debiantest"
 )
@@ -66,6 +67,7 @@ func bare(t testing.TB, kind string) *taskstest.Host {
 // newHosts returns what makes hosts with the real tools, and the policy of testdata.
 func newHosts(t *testing.T) func(t testing.TB, kind string) *taskstest.Host {
 	t.Helper()
+	testenv.NeedPrograms(t, "/usr/sbin/semodule")
 	policy, err := os.ReadFile("testdata/policy.cil")
 	must(t, err)
 	first := bare(t, "dash")

@@ -89,6 +89,7 @@ func TestRefusedByVisudo(t *testing.T) {
 
 // The real sudo confirms what a rule allows.
 func TestSudoReadsWhatIsMeant(t *testing.T) {
+	testenv.NeedPrograms(t, "sudo")
 	h := taskstest.NewHost(t, "dash", nil)
 	lines("sudoers", "", 0o440)(t, h.Root)
 	h.Isolate("-m")

@@ -43,6 +43,7 @@ func TestSSHD(t *testing.T) {
 // The directory that sshd wants is as it was afterwards.
 func TestSSHDWithoutItsDirectory(t *testing.T) {
 	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "/usr/sbin/sshd", "ssh-keygen")
 	out, err := exec.Command("unshare", "-m", "sh", "-c", `mount -t tmpfs none /run && ssh-keygen -q -t ed25519 -N '' -f /run/key || exit 99
 echo 'HostKey /run/key' >/run/f
 `+string(verify.SSHD())+` /run/f && ls /run`).CombinedOutput()

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module/scratchtest"
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 	"github.com/hrun-dev/hrun/tasks/taskstest/debiantest"
 	"github.com/hrun-dev/hrun/tasks/taskstest/rpmtest"
@@ -49,6 +50,7 @@ publish g1 1-1 group:GROUPS toys; publish g2 1-1 group:GROUPS toys; touch -d yes
 
 func TestPacman(t *testing.T) {
 	t.Parallel()
+	testenv.NeedPrograms(t, "pacman")
 	h := scratchtest.New(t, "dash", Modules(), nil)
 	h.Host = arch(t)
 	h.Expect("pacman", args{"update_cache": true}, want{"changed": true, "cache_updated": true})
