@@ -8,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -89,4 +90,35 @@ func TestAnyOrderBeforeAResultKeepsTheRollbacksOfAStrictPlan(t *testing.T) {
 			t.Errorf("the rollback has left %q; error: %v", got, err)
 		}
 	})
+}
+
+func TestOldPlanThatWaitsForAResultApplies(t *testing.T) {
+	l := newLab(t, "a")
+	t.Setenv("SAMPLE", l.path("a", ""))
+	err := l.applyPlan(recipes.Must(plan.Read("testdata/results.json")), releasing)
+	if err != nil {
+		t.Fatal(err)
+	}
+	l.expectText(l.read("a", "ann")+l.read("a", "bob")+l.read("a", "log"), "2\n")
+}
+
+// releasing is the recipe of testdata/results.json. Its host keeps its files in $SAMPLE.
+func releasing(p *recipes.Play) error {
+	var version recipes.Step
+	p.Stage("prepare", p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error {
+		for _, name := range []string{"ann", "bob"} {
+			file := `"${SAMPLE:?}"/` + sh.Word(name)
+			h.Do(command.Command{Name: "create " + name, Script: "touch " + file, Unless: "test -e " + file})
+		}
+		version = h.Task(command.Run{Name: "version", Script: "echo 2"})
+		return nil
+	}))
+	r, known := p.Result(version)
+	if !known {
+		return nil
+	}
+	return p.On("all", recipes.RoleFunc(func(h *recipes.Host) error {
+		h.Do(command.Run{Name: "release", Script: sh.Cmd("printf", r.Stdout) + ` >>"${SAMPLE:?}"/log`})
+		return nil
+	}))
 }
