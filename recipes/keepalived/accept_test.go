@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 	"github.com/hrun-dev/hrun/recipes/internal/segmenttest"
 	"github.com/hrun-dev/hrun/tasks/file/verify"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -14,6 +15,7 @@ import (
 // judged has the real keepalived judge a file.
 func judged(t *testing.T, h *taskstest.Host, body string) taskstest.Result {
 	t.Helper()
+	testenv.NeedPrograms(t, "/usr/sbin/keepalived")
 	if err := os.WriteFile(filepath.Join(h.Root, "f"), []byte(body), 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -4,12 +4,14 @@ import (
 	"net/netip"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 	"github.com/hrun-dev/hrun/recipes/internal/segmenttest"
 	"github.com/hrun-dev/hrun/recipes/keepalived"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
 func TestDecides(t *testing.T) {
+	testenv.NeedPrograms(t, "/usr/sbin/keepalived")
 	const stopped, running = "exit 3", "exit 0"
 	configured := func(address string) string {
 		return "printf '  virtual_ipaddress {\n    " + address + "\n  }\n' >/etc/keepalived/keepalived.conf"

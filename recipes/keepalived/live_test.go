@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 	"github.com/hrun-dev/hrun/internal/dev/testenv/waittest"
 	"github.com/hrun-dev/hrun/recipes/internal/segmenttest"
 	"github.com/hrun-dev/hrun/recipes/keepalived"
@@ -28,6 +29,7 @@ type daemon struct {
 // exists.
 func pair(t *testing.T) (bridge *segmenttest.Node, first, second *daemon, well string) {
 	t.Helper()
+	testenv.NeedPrograms(t, "/usr/sbin/keepalived")
 	bridge, ns := segmenttest.New(t, 2)
 	dir := t.TempDir()
 	for d := dir; d != os.TempDir(); d = filepath.Dir(d) { // the user nobody must get there

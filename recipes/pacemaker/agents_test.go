@@ -5,11 +5,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 	"github.com/hrun-dev/hrun/tasks/taskstest/debiantest"
 )
 
 // A toy package installs the program /opt/NAME.
 func TestAgentComesFromItsPackage(t *testing.T) {
+	testenv.NeedPrograms(t, "/usr/sbin/pacemakerd")
 	h := debiantest.NewHost(t, "dash")
 	debiantest.Publish(t, h, debiantest.Package{Name: "agents", Version: "1"}, debiantest.Package{Name: "agents-base", Version: "1"})
 

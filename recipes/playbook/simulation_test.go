@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
@@ -99,6 +100,7 @@ func (l *lab) including(task string) string {
 const renderSource = `template: {src: source, dest: /out}`
 
 func TestSimulatedTemplateIsInvalid(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible-playbook")
 	l := newLab(t)
 	for source, want := range map[string]string{"{% if %}": "invalid template", "{{ dir | uper }}": "filter uper"} {
 		l.write("source", source)

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes/internal/segmenttest"
 	"github.com/hrun-dev/hrun/recipes/recipestest"
@@ -21,6 +22,7 @@ import (
 // sshd, which reads the configuration for each connection.
 func machine(t *testing.T) (*taskstest.Host, string) {
 	t.Helper()
+	testenv.NeedPrograms(t, "/usr/sbin/sshd")
 	node, _ := segmenttest.New(t, 0)
 	node.Run(`mount -t tmpfs -o mode=755 tmpfs /etc/ssh
 mkdir -m 755 /run/sshd

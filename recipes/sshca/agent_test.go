@@ -37,7 +37,7 @@ func startAgent(t *testing.T) {
 // A key that exists only in the agent signs hrun's logins and a bastion's certificate.
 func TestKeyInAnAgent(t *testing.T) {
 	testenv.NeedRoot(t)
-	testenv.NeedPrograms(t, "ssh-add")
+	testenv.NeedPrograms(t, "/usr/sbin/sshd", "ssh-add")
 	startAgent(t)
 	h, at := machine(t)
 	var ca CA

@@ -101,7 +101,7 @@ func TestSSHDTrustsTheAuthority(t *testing.T) {
 // for it. On the host, sshd stands for that command line.
 func newSSHD(t *testing.T, before string) (*taskstest.Host, []string) {
 	t.Helper()
-	testenv.NeedPrograms(t, "ssh-keygen")
+	testenv.NeedPrograms(t, "/usr/sbin/sshd", "ssh-keygen")
 	if os.Getuid() == 0 { // sshd wants its empty directory, which the machine's own may not have made
 		if err := os.MkdirAll("/run/sshd", 0o755); err != nil {
 			t.Fatal(err)

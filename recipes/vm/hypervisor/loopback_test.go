@@ -5,11 +5,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 	"github.com/hrun-dev/hrun/recipes/internal/segmenttest"
 	"github.com/hrun-dev/hrun/recipes/vm/hypervisor"
 )
 
 func TestForwardListensOnLoopbackOnly(t *testing.T) {
+	testenv.NeedPrograms(t, "socat")
 	f := hypervisor.Forward{Lab: "demo", Machine: "node01", Port: 22022, Namespace: "hrun-demo-node01", To: netip.MustParseAddrPort("127.0.0.1:22")}
 	change, err := f.Plan("forward stopped\n")
 	if err != nil {
