@@ -50,9 +50,12 @@ func (m memory) done(where at, name, text string) {
 	m.prints[where] = output{text, m.prints[where].with(name, text)}
 }
 
-// undo lets the probe print the text to one task only.
+// undo lets the probe print the text to one task only, or to all if it has had no output.
 func (m memory) undo(where at, name, text string) {
-	out := m.prints[where]
+	out, known := m.prints[where]
+	if !known {
+		out.text = text
+	}
 	m.prints[where] = output{out.text, out.with(name, text)}
 }
 

@@ -7,11 +7,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/tasks"
-	"github.com/hrun-dev/hrun/tasks/command"
-	"github.com/hrun-dev/hrun/tasks/postgresql"
 )
 
 // World is the simulated hosts of a play, represented by what each probe prints. A
@@ -148,94 +144,6 @@ func (w *World) addHandler(host string, m program.Marker) {
 	if !slices.ContainsFunc(w.handlers[host], func(other program.Marker) bool { return other.Name == m.Name }) {
 		w.handlers[host] = append(w.handlers[host], m)
 	}
-}
-
-// SimulateAfter returns simulated hosts to which an earlier play has been applied,
-// to show the effect of changing a recipe or its parameters. Tasks of the two plays
-// are matched by name, but a command or a statement with another Unless or Creates is
-// due again. The earlier release of a ship.Service is the healthy one, to which a host
-// rolls back.
-func SimulateAfter(t testing.TB, earlier, play *recipes.Play) *World {
-	t.Helper()
-	before, w := Simulate(t, earlier), Simulate(t, play)
-	if len(earlier.Needs()) > 0 || before.framed { // only a run shows all its stages, or what its YAML does
-		before.order.unknown = true // its hosts need not have been new
-		before.Apply()
-		earlier = before.play
-	}
-	for where, out := range before.prints {
-		if before.framed && out.text == program.StoodIn {
-			w.prints[where] = out
-		}
-	}
-	for _, s := range earlier.Stages {
-		for _, h := range s.Creates {
-			w.made[h.Name] = true
-		}
-	}
-	w.facts.printed = before.facts.leftBy(earlier)
-	w.facts.stale = before.facts.stale
-	w.unseen = before.unseen
-	w.refresh()
-	w.earlier = earlier
-	w.inherit()
-	return w
-}
-
-// inherit lets the tasks that are new to the world see what the earlier play has left.
-func (w *World) inherit() {
-	for host, part := range partsOf(w.earlier) {
-		skipped := map[*program.Step]bool{}
-		for s := range stepsOf(part) {
-			w.lived[host] = true
-			if s.On != nil && s.On.Connection.Kind == inventory.Local { // the new play may not repeat it
-				w.unseen.Files = true
-			}
-			if s.Kind != program.Try && s.Kind != program.Barrier {
-				w.order.assume(hostOf(host, s), s.Task)
-			}
-			if s.Block != nil {
-				for rescue := range program.Walk(s.Block.Rescue...) {
-					skipped[rescue] = true
-				}
-			}
-			if !skipped[s] && !w.matched[[2]string{host, s.Title}] {
-				w.applied(host, s)
-			}
-		}
-	}
-	if w.rebuild != nil || len(w.facts.samples) > 0 {
-		for key := range w.work() {
-			w.matched[key] = true
-		}
-	}
-}
-
-// applied lets the tasks with the name of an earlier play's step see what that has left.
-func (w *World) applied(host string, s *program.Step) {
-	for _, done := range places(host, s) {
-		if sampler, ok := done.task.(tasks.Sampler); ok {
-			_, after := sampler.Sample()
-			for _, p := range w.work()[[2]string{host, s.Title}] {
-				// The sample of a module's call or of a guard only says that the work is done, and not which.
-				isSame := s.Flow == nil && guardOf(p.task) == guardOf(done.task)
-				if isSame || p.at == done.at {
-					w.done(p.at, p.name(), after)
-				}
-			}
-		}
-	}
-}
-
-// guardOf returns the fields that tell whether a script has run. They are empty for any other task.
-func guardOf(t tasks.Task) (fields [3]string) {
-	switch t := t.(type) {
-	case command.Command:
-		return [3]string{string(t.Unless), t.Creates, t.Removes}
-	case postgresql.Statement:
-		return [3]string{t.Unless}
-	}
-	return fields
 }
 
 // Prints sets what the task's probe prints on the host, until the task is applied.

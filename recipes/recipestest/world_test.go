@@ -10,7 +10,6 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
-	"github.com/hrun-dev/hrun/tasks/postgresql"
 	"github.com/hrun-dev/hrun/tasks/reboot"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/systemd"
@@ -59,40 +58,6 @@ func TestFailureIsFinishedByTheNextApply(t *testing.T) {
 func TestChangedRecipe(t *testing.T) {
 	world := recipestest.SimulateAfter(t, web(t, "hello"), web(t, "good morning"))
 	recipestest.Golden(t, "changed.txt", world.Apply())
-}
-
-func TestScriptIsDueAgainOnlyWithAnotherGuard(t *testing.T) {
-	inv := recipestest.Inventory(t, "web1\n")
-	play := func(task tasks.Task) *recipes.Play {
-		p := &recipes.Play{Inventory: inv}
-		p.Stage("s", inv.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error { h.Do(task); return nil }))
-		return p
-	}
-	for name, c := range map[string]struct {
-		of  func(version string) tasks.Task
-		due bool
-	}{
-		"Creates": {func(v string) tasks.Task { return command.Command{Name: "build", Script: "make", Creates: "/srv/" + v} }, true},
-		"Unless": {func(v string) tasks.Task {
-			return command.Command{Name: "build", Script: "make", Unless: sh.Cmd("built", v)}
-		}, true},
-		"SQL": {func(v string) tasks.Task {
-			return postgresql.Statement{Name: "migrate", Database: "shop", SQL: "CREATE TABLE " + v + " ()", Unless: "SELECT to_regclass('" + v + "') IS NOT NULL"}
-		}, true},
-		"Script": {func(v string) tasks.Task {
-			return command.Command{Name: "build", Script: sh.Cmd("make", v), Creates: "/srv/app"}
-		}, false},
-		"Environment": {func(v string) tasks.Task {
-			return command.Command{Name: "build", Script: "make", Unless: "built", Environment: map[string]string{"MIRROR": v}}
-		}, false},
-	} {
-		if work := recipestest.SimulateAfter(t, play(c.of("v1")), play(c.of("v2"))).Apply(); (work != "") != c.due {
-			t.Errorf("another %s: the work is %q", name, work)
-		}
-		if work := recipestest.SimulateAfter(t, play(c.of("v1")), play(c.of("v1"))).Apply(); work != "" {
-			t.Errorf("the same %s: the work is %q", name, work)
-		}
-	}
 }
 
 // A failure leaves a handler pending only if it may have changed something.

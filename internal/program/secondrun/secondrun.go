@@ -1,4 +1,5 @@
 // Package secondrun finds the tasks of a host that undo each other's files, so that a second run changes the host again.
+// It also tells what a second run finds once the recipe has been edited.
 //
 // It needs no host. It applies the model of each task to a blank machine, as check mode does to a real one, and plans
 // the tasks from the result. Of a task without a model, it only knows whether that creates its path. It ignores scripts.

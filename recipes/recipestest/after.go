@@ -1,0 +1,182 @@
+package recipestest
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/secondrun"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/archive"
+	"github.com/hrun-dev/hrun/tasks/git"
+)
+
+// SimulateAfter returns simulated hosts to which an earlier play has been applied,
+// to show the effect of changing a recipe or its parameters. Tasks of the two plays
+// are matched by name, and the tasks of package file also by their path. If the samples
+// cannot tell whether an edited task is done, as for a command with another Unless, it runs
+// as on a new host. The earlier release of a ship.Service is the healthy one, to which a
+// host rolls back.
+func SimulateAfter(t testing.TB, earlier, play *recipes.Play) *World {
+	t.Helper()
+	before, w := Simulate(t, earlier), Simulate(t, play)
+	if len(earlier.Needs()) > 0 || before.framed { // only a run shows all its stages, or what its YAML does
+		before.order.unknown = true // its hosts need not have been new
+		before.Apply()
+		earlier = before.play
+	}
+	for where, out := range before.prints {
+		if before.framed && out.text == program.StoodIn {
+			w.prints[where] = out
+		}
+	}
+	for _, s := range earlier.Stages {
+		for _, h := range s.Creates {
+			w.made[h.Name] = true
+		}
+	}
+	w.facts.printed = before.facts.leftBy(earlier)
+	w.facts.stale = before.facts.stale
+	w.unseen = before.unseen
+	w.refresh()
+	w.earlier = earlier
+	w.inherit()
+	return w
+}
+
+// inherit lets the tasks that are new to the world see what the earlier play has left.
+func (w *World) inherit() {
+	for host, part := range partsOf(w.earlier) {
+		skipped := rescuesOf(part)
+		for s := range stepsOf(part) {
+			w.lived[host] = true
+			if s.On != nil && s.On.Connection.Kind == inventory.Local { // the new play may not repeat it
+				w.unseen.Files = true
+			}
+			if s.Kind != program.Try && s.Kind != program.Barrier {
+				w.order.assume(hostOf(host, s), s.Task)
+			}
+			if !skipped[s] && !w.matched[[2]string{host, s.Title}] {
+				w.applied(host, s)
+			}
+		}
+	}
+	w.inheritFiles()
+	if w.rebuild != nil || len(w.facts.samples) > 0 {
+		for key := range w.work() {
+			w.matched[key] = true
+		}
+	}
+}
+
+func rescuesOf(part *program.Part) map[*program.Step]bool {
+	rescues := map[*program.Step]bool{}
+	for s := range stepsOf(part) {
+		if s.Block != nil {
+			for rescue := range program.Walk(s.Block.Rescue...) {
+				rescues[rescue] = true
+			}
+		}
+	}
+	return rescues
+}
+
+// applied lets the tasks with the name of an earlier play's step see what that has left.
+func (w *World) applied(host string, s *program.Step) {
+	for _, done := range places(host, s) {
+		if sampler, ok := done.task.(tasks.Sampler); ok {
+			_, after := sampler.Sample()
+			for _, p := range w.work()[[2]string{host, s.Title}] {
+				isOtherCall := s.Flow != nil // a module's call is the same only with the same arguments
+				if p.at == done.at || !isOtherCall && !startsAgain(p.task, after) {
+					w.done(p.at, p.name(), after)
+				}
+			}
+		}
+	}
+}
+
+// startsAgain takes the sample of a namesake with another probe. It reports whether that says nothing about the task,
+// which then runs as on a new host.
+func startsAgain(t tasks.Task, left string) bool {
+	sampler, ok := t.(tasks.Sampler)
+	if !ok {
+		return false
+	}
+	before, after := sampler.Sample()
+	change, err := t.Plan(before)
+	if err != nil || change.Empty() || change.Waits {
+		return false
+	}
+	_, isCheckout := t.(git.Checkout) // its probe asks the remote for one version only
+	return left == after || isCheckout
+}
+
+// inheritFiles lets the edited tasks see the files of the earlier play. A sample does not have all of their content,
+// and the tasks of one path may have different names. A new archive is extracted again.
+func (w *World) inheritFiles() {
+	earlier := plainSteps(w.earlier)
+	for host, steps := range plainSteps(w.play) {
+		outputs := secondrun.AfterChange(tasksOf(earlier[host]), tasksOf(steps))
+		var changed []effect.Resource
+		for i, s := range steps {
+			output, hasWork := outputs[i]
+			if x, is := s.Task.(archive.Extracted); is && slices.Contains(changed, effect.Resource{Kind: effect.Path, Name: x.Source}) {
+				output, _ = x.Sample()
+				hasWork = true
+			}
+			if !hasWork {
+				continue
+			}
+			e, _ := effect.Of(s.Task, "")
+			changed = append(changed, e.Alters...)
+			if !w.matched[[2]string{s.owner, s.Title}] {
+				w.correct(probeAt(host, s.Task.Probe()), s.Task, output)
+			}
+		}
+	}
+}
+
+// correct gives a task a predicted output, unless its sample has the same outcome. That keeps users' golden files valid.
+func (w *World) correct(where at, t tasks.Task, predicted string) {
+	sample, known := w.get(where, t.String())
+	if sampler, ok := t.(tasks.Sampler); ok && !known {
+		sample, _ = sampler.Sample()
+	}
+	change, err := t.Plan(sample)
+	_, predictedErr := t.Plan(predicted)
+	if err != nil || predictedErr != nil || change.Empty() {
+		w.undo(where, t.String(), predicted)
+	}
+}
+
+// ownedStep is a step with the host whose work it is.
+type ownedStep struct {
+	*program.Step
+	owner string
+}
+
+// plainSteps returns the tasks of a play without a failure, by the host that runs them.
+func plainSteps(play *recipes.Play) map[string][]ownedStep {
+	all := map[string][]ownedStep{}
+	for owner, part := range partsOf(play) {
+		rescues := rescuesOf(part)
+		for s := range program.Walk(part.Work...) {
+			if s.Task != nil && s.Flow == nil && s.Marker == nil && !rescues[s] {
+				host := hostOf(owner, s)
+				all[host] = append(all[host], ownedStep{s, owner})
+			}
+		}
+	}
+	return all
+}
+
+func tasksOf(steps []ownedStep) (all []tasks.Task) {
+	for _, s := range steps {
+		all = append(all, s.Task)
+	}
+	return all
+}
