@@ -50,12 +50,13 @@ func MemberOf(m Marker) *stepid.Member {
 	return c.member
 }
 
-// IsOfNamesake reports whether a record has the name of a condition, apart from a key, but is that of another step.
+// IsOfNamesake reports whether a record has the name of a condition, apart from a key, but is that of a step which the
+// condition's stage does not have.
 func IsOfNamesake(m Marker, r Record) bool {
 	member := MemberOf(m)
 	own, _ := stepid.CutKey(m.Name)
 	other, _ := stepid.CutKey(r.Name)
-	return member != nil && own == other && member.Disowns(r.Notes)
+	return member != nil && own == other && !member.HasSibling(strings.TrimPrefix(r.Name, conditionPrefix)) && member.Disowns(r.Notes)
 }
 
 // Avoid reports whether the record in the marker's file is that of another step. If so, it returns the marker

@@ -172,6 +172,9 @@ func (m *Member) Name() string {
 	return m.KeyedName()
 }
 
+// HasSibling reports whether another member of the family has a marker of that name, even one that tags leave out.
+func (m *Member) HasSibling(name string) bool { return m.family.markers[name] && name != m.Name() }
+
 // KeyedName is like Name, but a single task has a key too.
 func (m *Member) KeyedName() string {
 	return fmt.Sprintf("%s [%s-%s-%s]", m.family.Name, m.family.Branch, m.cause, m.own)
