@@ -217,8 +217,9 @@ func continuesFlush(work []Work, number int) bool {
 	return isHandler && t.Flush == number
 }
 
-// redo replaces the host's work with that of the calls. Messages are numbered as they were built.
+// redo replaces the host's work with that of the calls. Messages and conditions are numbered as they were built.
 func (h *Host) redo(calls, built []call) {
+	renumberConditions(calls, built)
 	messages := slices.DeleteFunc(built, func(c call) bool { return !c.debug })
 	frame := h.frame
 	h.Work, h.Handlers, h.flushes = nil, nil, nil
@@ -244,6 +245,23 @@ func (h *Host) redo(calls, built []call) {
 	h.frame = frame
 	h.dropRolling()
 	h.merge()
+}
+
+// renumberConditions hands out the titles from [Host.newCondition] in the new order.
+func renumberConditions(calls, built []call) {
+	hasCondition := func(c call) bool { return c.options != nil && c.options.condition != "" }
+	titles := map[string][]string{} // by the task's
+	for _, c := range built {
+		if hasCondition(c) {
+			titles[c.title()] = append(titles[c.title()], c.options.condition)
+		}
+	}
+	for _, c := range calls {
+		if hasCondition(c) {
+			c.options.condition = titles[c.title()][0]
+			titles[c.title()] = titles[c.title()][1:]
+		}
+	}
 }
 
 // callIDs identifies each call by its title and its block and, among namesakes, by its content and by the

@@ -1,7 +1,9 @@
 package runner_test
 
 import (
+	"fmt"
 	"os"
+	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/dev/soak"
@@ -68,6 +70,58 @@ func TestAnyOrderBeforeAMissingFileIsAppliedAsPlanned(t *testing.T) {
 		l.expectEachOnce()
 		l.expectText(l.read("a", "out"), "ann\n")
 	})
+}
+
+func TestAnyOrderOfMissingFilesIsAppliedAsPlanned(t *testing.T) {
+	inSeveralOrders(t, func(l tenants) {
+		l.viaFile(runner.Options{}, func(p *recipes.Play) error {
+			p.Stage("generate", []inventory.Host{recipes.ControlNode(p.Inventory)}, adding(l.creating("ann"), l.creating("bob"), l.creating("cyd")))
+			return p.On("a", asRole(func(h *recipes.Host) {
+				for _, name := range l.names() {
+					h.Do(file.Upload{Path: l.path("a", name+".sent"), Source: recipes.Must(file.Local(l.path("a", name)))})
+				}
+			}))
+		})
+		l.expectText(l.read("a", "ann.sent")+l.read("a", "bob.sent")+l.read("a", "cyd.sent"), "ann\nbob\ncyd\n")
+	})
+}
+
+// reloading gives each tenant a file and a job that follows it, which have its name as their tag.
+func (l tenants) reloading() recipe {
+	return inOneRole(l, func(h *recipes.Host, name string) {
+		job := l.job(name)
+		job.Script = sh.Lines(sh.Cmd("test", "!", "-e", l.path("a", "broken")), job.Script)
+		conf := h.Task(l.conf(name)).Tags(name)
+		h.Task(job).IfChanged(conf).Tags(name)
+	})
+}
+
+func onlyTag(name string) runner.Options {
+	return runner.Options{Filter: recipes.Filter{Tags: []string{name}}}
+}
+
+func TestAnyOrderOfConditionsWithTagsIsAppliedAsPlanned(t *testing.T) {
+	inSeveralOrders(t, func(l tenants) {
+		l.viaFile(onlyTag("bob"), l.reloading())
+		l.expectText(l.read("a", "log"), "bob\n")
+	})
+}
+
+func TestPendingWorkThatTagsLeaveOutIsNoNamesake(t *testing.T) {
+	t.Parallel()
+	l := newTenants(t, "a")
+	l.write("a", "broken", "")
+	_, err := l.client(onlyTag("bob")).Apply(t.Context(), l.reloading())
+	if err == nil {
+		t.Fatal("the job has not failed")
+	}
+	l.remove("a", "broken")
+	result, err := l.client(onlyTag("ann")).Apply(t.Context(), l.reloading())
+	if err != nil || !strings.Contains(fmt.Sprint(result.Warnings), "with all its tags") {
+		t.Errorf("warnings: %q; error: %v", result.Warnings, err)
+	}
+	l.succeeds(false, l.reloading())
+	l.expectEachOnce()
 }
 
 func TestAnyOrderBeforeAResultKeepsTheRollbacksOfAStrictPlan(t *testing.T) {

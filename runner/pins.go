@@ -71,7 +71,7 @@ func (j *Job) comparePinned(ctx context.Context, made plan.Plan, s checked, sour
 	var in *planinput.Inputs
 	var added []plan.Task
 	s.tasks, added = oldformat.SplitAdded(made.Tasks, s.tasks)
-	made.Tasks = rename.Positions(made.Tasks, s.tasks)
+	made.Tasks = rename.Positions(rename.AwaitedFile(made.Tasks, s.tasks), s.tasks)
 	if key, known := j.keyOf(ctx, made); known {
 		made.Tasks = withDigests(made.Tasks, s.tasks, key)
 		s.guard, s.err = j.newGuard(made, key)

@@ -5,6 +5,9 @@ import "strings"
 // LocalChangesFact has [Build.LocalChanges], among the facts of [PastHost].
 const LocalChangesFact = "local changes"
 
+// StagesThatNeed starts the title of the work that waits for a missing file. The name of that file follows.
+const StagesThatNeed = "stages that need "
+
 const localFile = resultOf + "the stages that may make "
 
 // LocalFileName names the result that a play waits for if a file on the control node is missing.

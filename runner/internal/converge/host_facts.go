@@ -144,7 +144,7 @@ func reportFact(h *Host, n recipes.Need, r report.Result, why error) error {
 		e.Task = "stages after " + it.step.Title
 	}
 	if file := program.AwaitedFile(n.Name); file != "" {
-		e.Task = "stages that need " + path.Base(file) // a plan may be applied in another checkout
+		e.Task = program.StagesThatNeed + path.Base(file) // a plan may be applied in another checkout
 	}
 	return reportValue(h, e)
 }

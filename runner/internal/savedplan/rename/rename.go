@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/planinput"
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/runner/plan"
@@ -104,6 +105,21 @@ func (r renamer) steps(planned, found []plan.Step) []plan.Step {
 			planned[i] = now
 		}
 	}
+	return planned
+}
+
+// AwaitedFile returns the planned tasks with the missing file that a check has named. Of several, that is the first one
+// that a build reads, which a loop over a map leaves to chance.
+func AwaitedFile(planned, found []plan.Task) []plan.Task {
+	awaits := func(t plan.Task) bool {
+		return t.ID == program.RestOfPlay && strings.HasPrefix(t.Task, program.StagesThatNeed)
+	}
+	then, now := slices.IndexFunc(planned, awaits), slices.IndexFunc(found, awaits)
+	if then < 0 || now < 0 {
+		return planned
+	}
+	planned = slices.Clone(planned)
+	planned[then].Task = found[now].Task
 	return planned
 }
 
