@@ -1,6 +1,7 @@
 package recipestest
 
 import (
+	"errors"
 	"slices"
 	"testing"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/archive"
+	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/git"
 )
 
@@ -134,23 +136,35 @@ func (w *World) inheritFiles() {
 			e, _ := effect.Of(s.Task, "")
 			changed = append(changed, e.Alters...)
 			if !w.matched[[2]string{s.owner, s.Title}] {
-				w.correct(probeAt(host, s.Task.Probe()), s.Task, output)
+				w.correct(s, output, slices.ContainsFunc(steps[:i], ownedStep.mayAlterAnything))
 			}
 		}
 	}
 }
 
-// correct gives a task a predicted output, unless its sample has the same outcome. That keeps users' golden files valid.
-func (w *World) correct(where at, t tasks.Task, predicted string) {
-	sample, known := w.get(where, t.String())
+// correct gives a task a predicted output, unless its sample already shows work. Such a sample stays, so that
+// golden files do. Of the predicted errors, only one about the kind of file is certain, since a host may have more in
+// a file than the plays have written.
+func (w *World) correct(s ownedStep, predicted string, followsScript bool) {
+	where, name := probeAt(hostOf(s.owner, s.Step), s.Task.Probe()), s.Task.String()
+	_, err := s.Task.Plan(predicted)
+	_, isLink := s.Task.(file.Link)
+	switch {
+	case err == nil && !w.showsWork(where, s.Task):
+		w.undo(where, name, predicted)
+	case err != nil && (isLink || errors.As(err, new(*file.KindError))):
+		w.undo(where, name, predicted)
+		w.unsettled[[2]string{s.owner, err.Error()}] = !followsScript
+	}
+}
+
+func (w *World) showsWork(where at, t tasks.Task) bool {
+	output, known := w.get(where, t.String())
 	if sampler, ok := t.(tasks.Sampler); ok && !known {
-		sample, _ = sampler.Sample()
+		output, _ = sampler.Sample()
 	}
-	change, err := t.Plan(sample)
-	_, predictedErr := t.Plan(predicted)
-	if err != nil || predictedErr != nil || change.Empty() {
-		w.undo(where, t.String(), predicted)
-	}
+	change, err := t.Plan(output)
+	return err == nil && !change.Empty()
 }
 
 // ownedStep is a step with the host whose work it is.
@@ -159,7 +173,12 @@ type ownedStep struct {
 	owner string
 }
 
-// plainSteps returns the tasks of a play without a failure, by the host that runs them.
+func (s ownedStep) mayAlterAnything() bool {
+	e, _ := effect.Of(s.Task, "")
+	return effect.Altering(e, false) == effect.Network
+}
+
+// plainSteps returns the tasks that a play runs if none fails, by the host that runs them.
 func plainSteps(play *recipes.Play) map[string][]ownedStep {
 	all := map[string][]ownedStep{}
 	for owner, part := range partsOf(play) {

@@ -51,13 +51,15 @@ func edits(dir, sources string) map[string]edit {
 	content, link := file.Content{Path: app, Body: "a=1\n"}, file.Link{Path: app, Target: sources}
 	entry := func(name, body string) file.Entry { return file.Entry{Name: name, Mode: 0o644, Body: body} }
 	return map[string]edit{
-		"file to link":            becomes("fails", content, link),
-		"file to directory":       becomes("fails", content, file.Directory{Path: app}),
-		"file to link, in steps":  becomes("restarts", content, file.Absent{Path: app}, link),
-		"file removed":            becomes("restarts", content, file.Absent{Path: app}),
-		"file is managed now":     becomes("restarts", file.Content{Path: app, Body: "old", IfAbsent: true}, content),
-		"file is only seeded now": becomes("nothing", content, file.Content{Path: app, Body: "new", IfAbsent: true}),
-		"line removed":            becomes("restarts", file.Line{Path: app, Line: "a=1", Create: true}, file.Line{Path: app, Line: "a=1", Absent: true}),
+		"file to link":                       becomes("fails", content, link),
+		"file to directory":                  becomes("fails", content, file.Directory{Path: app}),
+		"file to link, in steps":             becomes("restarts", content, file.Absent{Path: app}, link),
+		"file to link, after another change": becomes("fails", content, file.Content{Path: app + ".new"}, link),
+		"file to link, after a script":       becomes("restarts", content, command.Run{Name: "clear", Script: sh.Cmd("rm", app)}, link),
+		"file removed":                       becomes("restarts", content, file.Absent{Path: app}),
+		"file is managed now":                becomes("restarts", file.Content{Path: app, Body: "old", IfAbsent: true}, content),
+		"file is only seeded now":            becomes("nothing", content, file.Content{Path: app, Body: "new", IfAbsent: true}),
+		"line removed":                       becomes("restarts", file.Line{Path: app, Line: "a=1", Create: true}, file.Line{Path: app, Line: "a=1", Absent: true}),
 		"tree is purged now": becomes("restarts", file.Tree{Path: app, Entries: []file.Entry{entry("a", ""), entry("b", "")}},
 			file.Tree{Path: app, Entries: []file.Entry{entry("a", "")}, Purge: true}),
 		"tree without an entry": becomes("nothing", file.Tree{Path: app, Entries: []file.Entry{entry("a", ""), entry("b", "")}},
