@@ -86,6 +86,23 @@ func TestAnyOrderOfMissingFilesIsAppliedAsPlanned(t *testing.T) {
 	})
 }
 
+func TestAnyOrderOfStagesUpToAMissingFileIsAppliedAsPlanned(t *testing.T) {
+	inSeveralOrders(t, func(l tenants) {
+		l.write("a", "ann", "ann\n")
+		l.write("a", "bob", "bob\n")
+		l.viaFile(runner.Options{}, func(p *recipes.Play) error {
+			p.Stage("generate", []inventory.Host{recipes.ControlNode(p.Inventory)}, adding(l.creating("cyd")))
+			for _, name := range l.names() {
+				p.Stage(name, l.host, asRole(func(h *recipes.Host) {
+					h.Do(file.Upload{Path: l.path("a", name+".sent"), Source: recipes.Must(file.Local(l.path("a", name)))})
+				}))
+			}
+			return nil
+		})
+		l.expectText(l.read("a", "ann.sent")+l.read("a", "bob.sent")+l.read("a", "cyd.sent"), "ann\nbob\ncyd\n")
+	})
+}
+
 // reloading gives each tenant a file and a job that follows it, which have its name as their tag.
 func (l tenants) reloading() recipe {
 	return inOneRole(l, func(h *recipes.Host, name string) {
