@@ -2,6 +2,8 @@ package recipestest
 
 import (
 	"errors"
+	"maps"
+	"path"
 	"slices"
 	"testing"
 
@@ -12,16 +14,17 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/archive"
+	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/git"
+	"github.com/hrun-dev/hrun/tasks/postgresql"
 )
 
 // SimulateAfter returns simulated hosts to which an earlier play has been applied,
 // to show the effect of changing a recipe or its parameters. Tasks of the two plays
-// are matched by name, and the tasks of package file also by their path. If the samples
-// cannot tell whether an edited task is done, as for a command with another Unless, it runs
-// as on a new host. The earlier release of a ship.Service is the healthy one, to which a
-// host rolls back.
+// are matched by name, and the tasks of package file also by their path. A script with
+// another guard, and an archive or a checkout from another source, run as on a new host.
+// The earlier release of a ship.Service is the healthy one, to which a host rolls back.
 func SimulateAfter(t testing.TB, earlier, play *recipes.Play) *World {
 	t.Helper()
 	before, w := Simulate(t, earlier), Simulate(t, play)
@@ -92,8 +95,8 @@ func (w *World) applied(host string, s *program.Step) {
 		if sampler, ok := done.task.(tasks.Sampler); ok {
 			_, after := sampler.Sample()
 			for _, p := range w.work()[[2]string{host, s.Title}] {
-				isOtherCall := s.Flow != nil // a module's call is the same only with the same arguments
-				if p.at == done.at || !isOtherCall && !startsAgain(p.task, after) {
+				// A module's call is the same only with the same arguments.
+				if p.at == done.at || s.Flow == nil && !isOtherWork(done.task, p.task) {
 					w.done(p.at, p.name(), after)
 				}
 			}
@@ -101,60 +104,76 @@ func (w *World) applied(host string, s *program.Step) {
 	}
 }
 
-// startsAgain takes the sample of a namesake with another probe. It reports whether that says nothing about the task,
-// which then runs as on a new host.
-func startsAgain(t tasks.Task, left string) bool {
-	sampler, ok := t.(tasks.Sampler)
-	if !ok {
-		return false
+// isOtherWork reports whether an edit makes a task due again, although its sample does not show that.
+func isOtherWork(earlier, later tasks.Task) bool {
+	switch now := later.(type) {
+	case command.Command:
+		was, _ := earlier.(command.Command)
+		asksElsewhere := now.Directory != was.Directory || !maps.Equal(now.Environment, was.Environment)
+		return now.Creates != was.Creates || now.Unless != was.Unless || now.Unless != "" && asksElsewhere
+	case command.Exec:
+		was, _ := earlier.(command.Exec)
+		isRelative := now.Creates != "" && !path.IsAbs(now.Creates)
+		return now.Creates != was.Creates || isRelative && now.Directory != was.Directory
+	case postgresql.Statement:
+		was, _ := earlier.(postgresql.Statement)
+		return now.Unless != was.Unless || now.Database != was.Database
+	case archive.Extracted:
+		was, _ := earlier.(archive.Extracted)
+		return now.Source != was.Source
+	case git.Checkout:
+		was, _ := earlier.(git.Checkout)
+		return now.Version != was.Version || now.URL != was.URL
 	}
-	before, after := sampler.Sample()
-	change, err := t.Plan(before)
-	if err != nil || change.Empty() || change.Waits {
-		return false
-	}
-	_, isCheckout := t.(git.Checkout) // its probe asks the remote for one version only
-	return left == after || isCheckout
+	return false
 }
 
 // inheritFiles lets the edited tasks see the files of the earlier play. A sample does not have all of their content,
-// and the tasks of one path may have different names. A new archive is extracted again.
+// and the tasks of one path may have different names. A changed archive is extracted again.
 func (w *World) inheritFiles() {
 	earlier := plainSteps(w.earlier)
 	for host, steps := range plainSteps(w.play) {
 		outputs := secondrun.AfterChange(tasksOf(earlier[host]), tasksOf(steps))
-		var changed []effect.Resource
+		var rewritten []effect.Resource
 		for i, s := range steps {
-			output, hasWork := outputs[i]
-			if x, is := s.Task.(archive.Extracted); is && slices.Contains(changed, effect.Resource{Kind: effect.Path, Name: x.Source}) {
+			output, predicted := outputs[i]
+			if x, is := s.Task.(archive.Extracted); is && slices.Contains(rewritten, effect.Resource{Kind: effect.Path, Name: x.Source}) {
 				output, _ = x.Sample()
-				hasWork = true
+				predicted = true
 			}
-			if !hasWork {
+			if !predicted {
 				continue
 			}
-			e, _ := effect.Of(s.Task, "")
-			changed = append(changed, e.Alters...)
+			rewritten = append(rewritten, rewrittenBy(s.Task, output)...)
 			if !w.matched[[2]string{s.owner, s.Title}] {
-				w.correct(s, output, slices.ContainsFunc(steps[:i], ownedStep.mayAlterAnything))
+				w.correct(s, output)
 			}
 		}
 	}
 }
 
-// correct gives a task a predicted output, unless its sample already shows work. Such a sample stays, so that
-// golden files do. Of the predicted errors, only one about the kind of file is certain, since a host may have more in
-// a file than the plays have written.
-func (w *World) correct(s ownedStep, predicted string, followsScript bool) {
-	where, name := probeAt(hostOf(s.owner, s.Step), s.Task.Probe()), s.Task.String()
+// rewrittenBy returns what a task alters, unless it only sets a mode or an owner.
+func rewrittenBy(t tasks.Task, output string) []effect.Resource {
+	change, _ := t.Plan(output) // the run reports the error
+	if !slices.ContainsFunc(change.Steps, func(s tasks.Step) bool { return s.Field != "mode" && s.Field != "owner" }) {
+		return nil
+	}
+	e, _ := effect.Of(t, output)
+	return e.Alters
+}
+
+// correct gives a task a predicted output. A sample that already shows work stays, so that golden files do. Of the
+// errors, only one about the kind of file counts, since a host may have more in a file than the plays have written.
+func (w *World) correct(s ownedStep, predicted string) {
+	where := probeAt(hostOf(s.owner, s.Step), s.Task.Probe())
 	_, err := s.Task.Plan(predicted)
 	_, isLink := s.Task.(file.Link)
 	switch {
 	case err == nil && !w.showsWork(where, s.Task):
-		w.undo(where, name, predicted)
+		w.undo(where, s.Task.String(), predicted)
 	case err != nil && (isLink || errors.As(err, new(*file.KindError))):
-		w.undo(where, name, predicted)
-		w.unsettled[[2]string{s.owner, err.Error()}] = !followsScript
+		w.undo(where, s.Task.String(), predicted)
+		w.certainErrors[[2]string{s.owner, err.Error()}] = true
 	}
 }
 
@@ -171,11 +190,6 @@ func (w *World) showsWork(where at, t tasks.Task) bool {
 type ownedStep struct {
 	*program.Step
 	owner string
-}
-
-func (s ownedStep) mayAlterAnything() bool {
-	e, _ := effect.Of(s.Task, "")
-	return effect.Altering(e, false) == effect.Network
 }
 
 // plainSteps returns the tasks that a play runs if none fails, by the host that runs them.

@@ -212,7 +212,7 @@ func (h *hosts) Assume(stage, host string, probable tasks.Change, err error) (ta
 	stages := h.differed.stages
 	elsewhere := len(stages) > 1 || len(stages) == 1 && stages[stage] == nil
 	changed := h.world.cured || elsewhere || stages[stage][host]
-	if !changed || h.world.unsettled[[2]string{host, err.Error()}] || errors.As(err, new(misuseError)) {
+	if !changed || h.world.certainErrors[[2]string{host, err.Error()}] || errors.As(err, new(misuseError)) {
 		return probable, err
 	}
 	return tasks.Change{Steps: append([]tasks.Step{{Field: assumed + err.Error()}}, probable.Steps...)}, nil

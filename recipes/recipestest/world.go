@@ -35,7 +35,7 @@ type World struct {
 	earlier *recipes.Play                  // see [SimulateAfter]; may be nil
 	matched map[[2]string]bool             // by host and name: the tasks that have seen what it has left
 
-	unsettled map[[2]string]bool // by host and text: the errors that no earlier task can have fixed
+	certainErrors map[[2]string]bool // by host and text: those that no earlier task can have fixed
 
 	handlers    map[string][]program.Marker // by host
 	dynamic     map[string]bool             // hosts that may get tasks during a run
@@ -69,7 +69,7 @@ const (
 func Simulate(t testing.TB, play *recipes.Play) *World {
 	t.Helper()
 	w := &World{
-		t: t, order: newOrder(), facts: newSampledFacts(), memory: newMemory(), matched: map[[2]string]bool{}, unsettled: map[[2]string]bool{},
+		t: t, order: newOrder(), facts: newSampledFacts(), memory: newMemory(), matched: map[[2]string]bool{}, certainErrors: map[[2]string]bool{},
 		handlers: map[string][]program.Marker{}, dynamic: map[string]bool{}, interpreted: map[string]bool{},
 		outputs: map[[2]string]string{}, unplaced: map[[2]string]string{}, creators: map[string][]string{},
 		then: map[[2]string][]func(){}, fails: map[[2]string]failures{}, lived: map[string]bool{}, made: map[string]bool{},

@@ -4,15 +4,18 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/tasks"
 )
 
 // AfterChange takes the tasks of one host before and after an edit of its recipe. It returns what the probe prints for
 // each new or edited task that has work to do or fails, by its position among the later ones. It leaves out those
-// whose files no earlier task has, and those without a model.
+// without a model, and those whose path no earlier task has. It also leaves out a failure if the kind of file is a
+// guess, or if a script may have moved the file.
 func AfterChange(earlier, later []tasks.Task) map[int]string {
 	defer func() { _ = recover() }() // the run reports a panic for its task
-	steps := stepsOf(slices.Concat(earlier, later))
+	all := slices.Concat(earlier, later)
+	steps := stepsOf(all)
 	isLater := func(s *step) bool { return s.position >= len(earlier) }
 	byPath := map[string][]*step{}
 	for _, s := range steps {
@@ -31,12 +34,24 @@ func AfterChange(earlier, later []tasks.Task) map[int]string {
 	m := newMachine(steps, new(int))
 	for _, s := range steps {
 		if isEdited(s) {
+			since := all[byPath[s.path()][0].position:s.position]
+			isInDoubt := m.madeUp[s.path()] || slices.ContainsFunc(since, isScript)
 			output, state := m.test(s)
-			if state == different {
+			if state == different && !(isInDoubt && s.fails(output)) {
 				outputs[s.position-len(earlier)] = output
 			}
 		}
 		m.apply(s)
 	}
 	return outputs
+}
+
+func (s *step) fails(output string) bool {
+	_, err := s.task.Plan(output)
+	return err != nil
+}
+
+func isScript(t tasks.Task) bool {
+	e, _ := effect.Of(t, "")
+	return effect.Altering(e, false) == effect.Network
 }

@@ -12,8 +12,9 @@ import (
 type machine struct {
 	changes *forecast.Forecast
 	disk    *forecast.Disk
-	opaque  map[*step]bool // all that is known of their result is that their path exists
-	spent   *int           // see [budget]
+	opaque  map[*step]bool  // all that is known of their result is that their path exists
+	madeUp  map[string]bool // paths whose kind and content are a guess
+	spent   *int            // see [budget]
 }
 
 func newMachine(steps []*step, spent *int) machine {
@@ -22,7 +23,7 @@ func newMachine(steps []*step, spent *int) machine {
 		accounts := slices.DeleteFunc(slices.Clone(s.effects("").Reads), func(r effect.Resource) bool { return r.Kind != effect.User && r.Kind != effect.Group })
 		named = append(append(named, s.files[0]), accounts...)
 	}
-	return machine{forecast.New(&forecast.Machine{}), forecast.Blank(named), map[*step]bool{}, spent}
+	return machine{forecast.New(&forecast.Machine{}), forecast.Blank(named), map[*step]bool{}, map[string]bool{}, spent}
 }
 
 func (m machine) view(s *step) *forecast.View { return m.changes.For(s.title(), m.disk) }
@@ -86,6 +87,7 @@ func (m machine) create(s *step, c effect.Content) error {
 	if err != nil {
 		return err
 	}
+	m.madeUp[s.path()] = true
 	a := effect.Attributes{Mode: 0o644, Owner: dir.User, Group: dir.Group}
 	if s.files[0].Kind == effect.Tree {
 		a.Mode = 0o755
