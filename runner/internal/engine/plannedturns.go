@@ -56,7 +56,7 @@ func (b *builder) choiceOf(play *recipes.Play) (scope string, choice stepid.Step
 	}
 	scope, first := stepid.SumOfSet(b.past.sums()), needs[0]
 	if program.AwaitedFile(first.Name) != "" {
-		for _, s := range play.Stages[first.Before:] {
+		for _, s := range play.Stages[min(first.Before, len(play.Stages)):] {
 			choice.Texts = append(choice.Texts, s.Name)
 		}
 		return stepid.Sum(scope, "file", strconv.Itoa(first.Before)), choice, true
