@@ -25,6 +25,8 @@ import (
 // are matched by name, and the tasks of package file also by their path. A script with
 // another guard, and an archive or a checkout from another source, run as on a new host.
 // The earlier release of a ship.Service is the healthy one, to which a host rolls back.
+//
+// A file that neither play writes counts as empty, so an edited file.Replace shows no work there.
 func SimulateAfter(t testing.TB, earlier, play *recipes.Play) *World {
 	t.Helper()
 	before, w := Simulate(t, earlier), Simulate(t, play)
