@@ -2,9 +2,9 @@ package recipestest
 
 import (
 	"errors"
-	"maps"
 	"path"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/effect"
@@ -111,8 +111,7 @@ func isOtherWork(earlier, later tasks.Task) bool {
 	switch now := later.(type) {
 	case command.Command:
 		was, _ := earlier.(command.Command)
-		asksElsewhere := now.Directory != was.Directory || !maps.Equal(now.Environment, was.Environment)
-		return now.Creates != was.Creates || now.Unless != was.Unless || now.Unless != "" && asksElsewhere
+		return now.Creates != was.Creates || hasOtherUnless(was, now)
 	case command.Exec:
 		was, _ := earlier.(command.Exec)
 		isRelative := now.Creates != "" && !path.IsAbs(now.Creates)
@@ -128,6 +127,16 @@ func isOtherWork(earlier, later tasks.Task) bool {
 		return now.Version != was.Version || now.URL != was.URL
 	}
 	return false
+}
+
+// hasOtherUnless reports whether that script differs, runs elsewhere, or names a variable that has another value.
+func hasOtherUnless(was, now command.Command) bool {
+	for name, value := range now.Environment {
+		if value != was.Environment[name] && strings.Contains(string(now.Unless), name) {
+			return true
+		}
+	}
+	return now.Unless != was.Unless || now.Unless != "" && now.Directory != was.Directory
 }
 
 // inheritFiles lets the edited tasks see the files of the earlier play. A sample does not have all of their content,
@@ -164,8 +173,11 @@ func rewrittenBy(t tasks.Task, output string) []effect.Resource {
 	return e.Alters
 }
 
-// correct gives a task a predicted output. A sample that already shows work stays, so that golden files do. Of the
-// errors, only one about the kind of file counts, since a host may have more in a file than the plays have written.
+// correct gives a task a predicted output. If its sample already shows work, it keeps that, so that users' golden files
+// stay valid.
+//
+// A predicted error counts only if it is about the kind of file. Any other may come from content that a real host has,
+// but that neither play has written.
 func (w *World) correct(s ownedStep, predicted string) {
 	where := probeAt(hostOf(s.owner, s.Step), s.Task.Probe())
 	_, err := s.Task.Plan(predicted)

@@ -88,6 +88,9 @@ func edits(dir, sources string) map[string]edit {
 		"only the script": versioned("nothing", func(v string) tasks.Task {
 			return command.Command{Name: "build", Script: sh.Cmd("echo", v) + " >" + sh.Word(app), Creates: app}
 		}),
+		"environment of the script": versioned("nothing", func(v string) tasks.Task {
+			return command.Command{Name: "build", Script: `echo "$MIRROR" >app`, Unless: "test -e app", Directory: dir, Environment: map[string]string{"MIRROR": v}}
+		}),
 		"environment of Unless": versioned("restarts", func(v string) tasks.Task {
 			return command.Command{Name: "build", Script: `touch "app$V"`, Unless: `test -e "app$V"`, Directory: dir, Environment: map[string]string{"V": v}}
 		}),

@@ -40,9 +40,11 @@ func hasYAML(s *recipes.Stage) bool {
 	})
 }
 
-// noteWritingReads finds out whether the reads of a stage have written a file. If the stage reports no change, they
-// become its changes. The steps that follow them are compared too. If there is a change, that would fail a step which
-// rewrites its own input, such as a counter, so it needs stronger evidence.
+// noteWritingReads finds out whether the reads of a stage have written a file. If so, the steps that follow them are
+// compared with a new build. In a stage that reports no change, the reads also become its changes.
+//
+// A stage with a change needs stronger evidence, since the comparison would fail a step that rewrites its own input,
+// such as a counter.
 func (c *comparison) noteWritingReads(reads converge.LocalReads) {
 	if reads.IsEmpty() || c.watchedSince.IsZero() || c.done[c.at].ReadOnly() || !c.mayUseFiles() {
 		return
