@@ -71,3 +71,17 @@ func TestExitCode(t *testing.T) {
 		}
 	}
 }
+
+func TestRunErrorIsOneLine(t *testing.T) {
+	t.Parallel()
+	for text, want := range map[string]string{
+		"":                                  "",
+		"plan again\n  web1: site: a\n":     "plan again; web1: site: a",
+		"2 problems:\n\tfirst.\r\n\tsecond": "2 problems: first. second",
+	} {
+		err := &runner.RunError{Errors: []error{errors.New(text)}}
+		if err.Error() != want {
+			t.Errorf("got %q, want %q", err, want)
+		}
+	}
+}

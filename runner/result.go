@@ -111,12 +111,23 @@ func newRunError(errs ...error) error {
 func (e *RunError) Error() string {
 	texts := make([]string, len(e.Errors))
 	for i, err := range e.Errors {
-		texts[i] = lineBreaks().ReplaceAllString(strings.TrimSpace(err.Error()), " ")
+		texts[i] = oneLine(err.Error())
 	}
 	return strings.Join(texts, "; ")
 }
 
 var lineBreaks = lazyregexp.New(`\s*[\r\n]\s*`)
+
+// oneLine joins the lines of a text. One that ends without punctuation gets a semicolon.
+func oneLine(text string) string {
+	lines := lineBreaks().Split(strings.TrimSpace(text), -1)
+	for i, line := range lines[:len(lines)-1] {
+		if strings.TrimRight(line, ".,:;!?") == line {
+			lines[i] += ";"
+		}
+	}
+	return strings.Join(lines, " ")
+}
 
 // Unwrap returns the elements.
 func (e *RunError) Unwrap() []error { return e.Errors }
