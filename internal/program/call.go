@@ -146,3 +146,6 @@ type Notice struct {
 
 // StoodIn is what the probe of a module's stand-in prints once that has run.
 const StoodIn = "called"
+
+// UnknownDifference is what a probe prints on a simulated host if its task has work to do that no sample shows.
+const UnknownDifference = "\x00different"

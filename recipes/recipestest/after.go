@@ -2,9 +2,8 @@ package recipestest
 
 import (
 	"errors"
-	"path"
+	"reflect"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/effect"
@@ -14,19 +13,20 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/archive"
-	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
-	"github.com/hrun-dev/hrun/tasks/git"
-	"github.com/hrun-dev/hrun/tasks/postgresql"
+	"github.com/hrun-dev/hrun/tasks/packages"
 )
 
 // SimulateAfter returns simulated hosts to which an earlier play has been applied,
 // to show the effect of changing a recipe or its parameters. Tasks of the two plays
-// are matched by name, and the tasks of package file also by their path. A script with
-// another guard, and an archive or a checkout from another source, run as on a new host.
+// are matched by name, those of package file also by their path, and a packages.Set by
+// its packages. A script with another guard, and an archive or a checkout from another
+// source, run as on a new host. If the earlier sample cannot show the effect of an edit,
+// as for a user's new group, the task only goes from "different" to "in sync".
 // The earlier release of a ship.Service is the healthy one, to which a host rolls back.
 //
 // A file that neither play writes counts as empty, so an edited file.Replace shows no work there.
+// The tasks that a function of [recipes.Host.After] adds find a new host.
 func SimulateAfter(t testing.TB, earlier, play *recipes.Play) *World {
 	t.Helper()
 	before, w := Simulate(t, earlier), Simulate(t, play)
@@ -56,6 +56,7 @@ func SimulateAfter(t testing.TB, earlier, play *recipes.Play) *World {
 
 // inherit lets the tasks that are new to the world see what the earlier play has left.
 func (w *World) inherit() {
+	namesakes := workOf(w.earlier)
 	for host, part := range partsOf(w.earlier) {
 		skipped := rescuesOf(part)
 		for s := range stepsOf(part) {
@@ -66,12 +67,14 @@ func (w *World) inherit() {
 			if s.Kind != program.Try && s.Kind != program.Barrier {
 				w.order.assume(hostOf(host, s), s.Task)
 			}
-			if !skipped[s] && !w.matched[[2]string{host, s.Title}] {
-				w.applied(host, s)
+			if key := [2]string{host, s.Title}; !skipped[s] && !w.matched[key] {
+				w.applied(host, s, namesakes[key])
 			}
 		}
 	}
-	w.inheritFiles()
+	earlier := plainSteps(w.earlier)
+	w.inheritFiles(earlier)
+	w.inheritPackages(earlier, namesakes)
 	if w.rebuild != nil || len(w.facts.samples) > 0 {
 		for key := range w.work() {
 			w.matched[key] = true
@@ -91,58 +94,58 @@ func rescuesOf(part *program.Part) map[*program.Step]bool {
 	return rescues
 }
 
-// applied lets the tasks with the name of an earlier play's step see what that has left.
-func (w *World) applied(host string, s *program.Step) {
+// applied lets the tasks with the name of an earlier play's step see what that has left. Namesakes are all the steps of
+// that name in the earlier play.
+func (w *World) applied(host string, s *program.Step, namesakes []place) {
 	for _, done := range places(host, s) {
-		if sampler, ok := done.task.(tasks.Sampler); ok {
-			_, after := sampler.Sample()
-			for _, p := range w.work()[[2]string{host, s.Title}] {
-				// A module's call is the same only with the same arguments.
-				if p.at == done.at || s.Flow == nil && !isOtherWork(done.task, p.task) {
-					w.done(p.at, p.name(), after)
-				}
+		if !hasSample(done.task) {
+			continue
+		}
+		_, left := sampleOf(done.task)
+		for _, p := range w.work()[[2]string{host, s.Title}] {
+			isEdited := !slices.ContainsFunc(namesakes, func(old place) bool { return old.at == p.at && reflect.DeepEqual(old.task, p.task) })
+			switch {
+			case s.Flow != nil && p.at != done.at: // a module's call is the same only with the same arguments
+			case isEdited && p.task != nil && s.Flow == nil && s.Marker == nil:
+				w.appliedBeforeEdit(done.task, p)
+			case p.at == done.at, p.task == nil, !isOtherWork(done.task, p.task) && canPlan(p.task, left):
+				w.done(p.at, done.task, left)
 			}
 		}
 	}
 }
 
-// isOtherWork reports whether an edit makes a task due again, although its sample does not show that.
-func isOtherWork(earlier, later tasks.Task) bool {
-	switch now := later.(type) {
-	case command.Command:
-		was, _ := earlier.(command.Command)
-		return now.Creates != was.Creates || hasOtherUnless(was, now)
-	case command.Exec:
-		was, _ := earlier.(command.Exec)
-		isRelative := now.Creates != "" && !path.IsAbs(now.Creates)
-		return now.Creates != was.Creates || isRelative && now.Directory != was.Directory
-	case postgresql.Statement:
-		was, _ := earlier.(postgresql.Statement)
-		return now.Unless != was.Unless || now.Database != was.Database
-	case archive.Extracted:
-		was, _ := earlier.(archive.Extracted)
-		return now.Source != was.Source
-	case git.Checkout:
-		was, _ := earlier.(git.Checkout)
-		return now.Version != was.Version || now.URL != was.URL
+func (w *World) appliedBeforeEdit(earlier tasks.Task, p place) {
+	output, differs := outputAfterEdit(earlier, p.task)
+	_, left := sampleOf(earlier)
+	switch {
+	case differs && output == left:
+		w.done(p.at, earlier, output)
+	case differs:
+		w.undo(p.at, p.task, output)
 	}
-	return false
 }
 
-// hasOtherUnless reports whether that script differs, runs elsewhere, or names a variable that has another value.
-func hasOtherUnless(was, now command.Command) bool {
-	for name, value := range now.Environment {
-		if value != was.Environment[name] && strings.Contains(string(now.Unless), name) {
-			return true
+// inheritPackages lets the edited sets see the packages of the earlier play.
+func (w *World) inheritPackages(earlier map[string][]ownedStep, namesakes map[[2]string][]place) {
+	for host, steps := range plainSteps(w.play) {
+		for _, s := range steps {
+			set, isSet := s.Task.(packages.Set)
+			key := [2]string{s.owner, s.Title}
+			if !isSet || w.matched[key] || namesakes[key] != nil {
+				continue
+			}
+			output, related := packagesAfter(tasksOf(earlier[host]), set)
+			if related {
+				w.undo(probeAt(host, set.Probe()), set, output)
+			}
 		}
 	}
-	return now.Unless != was.Unless || now.Unless != "" && now.Directory != was.Directory
 }
 
 // inheritFiles lets the edited tasks see the files of the earlier play. A sample does not have all of their content,
 // and the tasks of one path may have different names. A changed archive is extracted again.
-func (w *World) inheritFiles() {
-	earlier := plainSteps(w.earlier)
+func (w *World) inheritFiles(earlier map[string][]ownedStep) {
 	for host, steps := range plainSteps(w.play) {
 		outputs := secondrun.AfterChange(tasksOf(earlier[host]), tasksOf(steps))
 		var rewritten []effect.Resource
@@ -184,15 +187,15 @@ func (w *World) correct(s ownedStep, predicted string) {
 	_, isLink := s.Task.(file.Link)
 	switch {
 	case err == nil && !w.showsWork(where, s.Task):
-		w.undo(where, s.Task.String(), predicted)
+		w.undo(where, s.Task, predicted)
 	case err != nil && (isLink || errors.As(err, new(*file.KindError))):
-		w.undo(where, s.Task.String(), predicted)
+		w.undo(where, s.Task, predicted)
 		w.certainErrors[[2]string{s.owner, err.Error()}] = true
 	}
 }
 
 func (w *World) showsWork(where at, t tasks.Task) bool {
-	output, known := w.get(where, t.String())
+	output, known := w.get(where, t)
 	if sampler, ok := t.(tasks.Sampler); ok && !known {
 		output, _ = sampler.Sample()
 	}

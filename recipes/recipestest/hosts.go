@@ -101,7 +101,11 @@ func (h *hosts) printed(t simulation.Task) (string, error) {
 		h.world.set(where, text) // a check has its own copy
 		delete(h.world.unplaced, key)
 	}
-	if output, known := h.memory.get(where, t.Task.String()); known {
+	output, known := h.memory.get(where, t.Task)
+	if !known { // a check has copied the memory before the stages of a later build were added
+		output, known = h.world.get(where, t.Task)
+	}
+	if known {
 		return output, nil
 	}
 	sampler, ok := t.Task.(tasks.Sampler)
@@ -117,8 +121,10 @@ func (h *hosts) Apply(t simulation.Task, c tasks.Change, notify []*recipes.Handl
 	where, key := probeAt(t.Host, t.Task.Probe()), [2]string{t.Owner, t.Name}
 	if f := h.failureOf(t); f != nil {
 		f.id = t.ID
-		if f.left != nil {
+		if f.left != nil || c.Always { // no probe can show that such a script has changed nothing
 			h.Notify(t.Host, notify)
+		}
+		if f.left != nil {
 			h.memory.set(where, *f.left)
 		}
 		return errors.New("the apply script failed")
@@ -126,7 +132,7 @@ func (h *hosts) Apply(t simulation.Task, c tasks.Change, notify []*recipes.Handl
 	h.Notify(t.Host, notify)
 	if sampler, ok := t.Task.(tasks.Sampler); ok {
 		_, after := sampler.Sample()
-		h.memory.done(where, t.Task.String(), after)
+		h.memory.done(where, t.Task, after)
 	} else if len(h.world.then[key]) == 0 && !c.Always {
 		return noSample(t, "use World.Then to say what its probe prints once it is applied")
 	}

@@ -3,19 +3,22 @@ package recipestest
 import (
 	"crypto/sha256"
 	"maps"
+	"reflect"
 	"slices"
 
+	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // memory holds probe output. Tasks with the same probe share state, so a task that has
 // not been probed yet sees what another one left. However, a task's sample ignores
 // other tasks on the same resource, such as two lines in one file, so each task then
-// keeps its own output. The exception is tasks that undo each other, such as Before and
-// After in a rolling update.
+// keeps its own output. The exceptions are tasks that undo each other, such as Before and
+// After in a rolling update, and tasks of one name that conflict.
 type memory struct {
 	prints map[at]output
-	shared map[at]bool // probes whose tasks do not keep their own output
+	shared map[at]bool          // probes whose tasks do not keep their own output
+	undoes map[at]map[at]string // what other probes print once the task of a shared one is applied
 }
 
 // output is what a probe prints.
@@ -24,8 +27,11 @@ type output struct {
 	own  []ownOutput // never changed in place, so clones of a memory share it
 }
 
-// ownOutput is what a probe prints to the task of that name.
-type ownOutput struct{ name, text string }
+// ownOutput is what a probe prints to a task, and to others of its name that have none of their own.
+type ownOutput struct {
+	task       tasks.Task
+	name, text string
+}
 
 // at is where a probe looks.
 type at struct {
@@ -35,46 +41,52 @@ type at struct {
 
 func probeAt(host string, probe sh.Script) at { return at{host, sha256.Sum256([]byte(probe))} }
 
-func newMemory() memory { return memory{map[at]output{}, map[at]bool{}} }
+func newMemory() memory { return memory{map[at]output{}, map[at]bool{}, map[at]map[at]string{}} }
 
 // set lets the probe print the text, whatever asks.
 func (m memory) set(where at, text string) { m.prints[where] = output{text: text} }
 
 // done lets the probe print the text to the task that has changed it, and to
 // those that were not done yet.
-func (m memory) done(where at, name, text string) {
+func (m memory) done(where at, t tasks.Task, text string) {
 	if m.shared[where] {
 		m.set(where, text)
+		for other, undone := range m.undoes[where] {
+			m.set(other, undone)
+		}
 		return
 	}
-	m.prints[where] = output{text, m.prints[where].with(name, text)}
+	latest := ownOutput{t, t.String(), text}
+	kept := slices.DeleteFunc(slices.Clone(m.prints[where].own), func(o ownOutput) bool { return o.name == latest.name && !complement(o, latest) })
+	m.prints[where] = output{text, append(kept, latest)}
 }
 
-// undo lets the probe print the text to one task only, or to all if it has had no output.
-func (m memory) undo(where at, name, text string) {
+// undo lets the probe print the text to the tasks of one name only, or to all if it has had no output.
+func (m memory) undo(where at, t tasks.Task, text string) {
 	out, known := m.prints[where]
 	if !known {
 		out.text = text
 	}
-	m.prints[where] = output{out.text, out.with(name, text)}
-}
-
-// with returns the own outputs, with a new one for the task of that name.
-func (out output) with(name, text string) []ownOutput {
-	others := slices.DeleteFunc(slices.Clone(out.own), func(o ownOutput) bool { return o.name == name })
-	return append(others, ownOutput{name, text})
+	latest := ownOutput{t, t.String(), text}
+	others := slices.DeleteFunc(slices.Clone(out.own), func(o ownOutput) bool { return o.name == latest.name })
+	m.prints[where] = output{out.text, append(others, latest)}
 }
 
 // get returns what the probe prints to the task.
-func (m memory) get(where at, name string) (text string, known bool) {
+func (m memory) get(where at, t tasks.Task) (text string, known bool) {
 	out, known := m.prints[where]
-	for _, o := range out.own {
-		if o.name == name {
+	text, name := out.text, t.String()
+	for i, o := range out.own {
+		if o.name != name {
+			continue
+		}
+		if i == len(out.own)-1 || reflect.DeepEqual(o.task, t) {
 			return o.text, true
 		}
+		text = o.text
 	}
-	return out.text, known
+	return text, known
 }
 
 // clone returns a memory that can be changed without this one.
-func (m memory) clone() memory { return memory{maps.Clone(m.prints), m.shared} }
+func (m memory) clone() memory { return memory{maps.Clone(m.prints), m.shared, m.undoes} }

@@ -12,8 +12,7 @@ import (
 // place is a step and a host that it is probed on.
 type place struct {
 	at
-	title string     // of the step
-	task  tasks.Task // nil where the source of a deferred task runs
+	task tasks.Task // nil where the source of a deferred task runs
 }
 
 // places returns where a step is probed. For a deferred task, that is every queried
@@ -26,11 +25,11 @@ func places(host string, s *program.Step) (all []place) {
 	if q := s.Query; q != nil {
 		task = q.Unless
 		for _, in := range q.From {
-			all = append(all, place{probeAt(in.Name, q.Source), s.Title, nil})
+			all = append(all, place{probeAt(in.Name, q.Source), nil})
 		}
 	}
 	if task != nil {
-		all = append(all, place{probeAt(on, task.Probe()), s.Title, task})
+		all = append(all, place{probeAt(on, task.Probe()), task})
 	}
 	return all
 }
@@ -91,12 +90,4 @@ func partsOf(play *recipes.Play) iter.Seq2[string, *program.Part] {
 
 func stepsOf(p *program.Part) iter.Seq[*program.Step] {
 	return program.Walk(slices.Concat(p.Work, p.End, p.Before, p.After, p.Gate)...)
-}
-
-// name returns the name of the task itself, which is not that of a delegated step.
-func (p place) name() string {
-	if p.task == nil {
-		return p.title
-	}
-	return p.task.String()
 }

@@ -68,7 +68,7 @@ func (w *World) undoConflicts(unfinished map[string]bool) {
 			continue
 		}
 		for _, u := range slices.Backward(all) { // of two tasks with one name, the first is probed next
-			w.undo(probeAt(host, u.Task.Probe()), u.Task.String(), u.Output)
+			w.undo(probeAt(host, u.Task.Probe()), u.Task, u.Output)
 		}
 	}
 }
@@ -93,7 +93,7 @@ func (w *World) keepRemovalsInSync(secondRun map[string][]program.Undone, unfini
 			}
 			before, after := sampler.Sample()
 			if before == after {
-				w.undo(p.at, p.name(), after)
+				w.undo(p.at, p.task, after)
 			}
 		}
 	}

@@ -91,6 +91,7 @@ func (w *World) adopt(play *recipes.Play) {
 		for s := range stepsOf(part) {
 			w.add(host, s, s.Marker != nil || slices.Contains(slices.Concat(part.Before, part.After, part.Gate), s))
 		}
+		w.linkUpdate(host, part)
 	}
 	for _, s := range play.Stages {
 		w.order.addHosts(s)
@@ -198,8 +199,9 @@ func (w *World) Then(host, task string, f func()) {
 	w.then[key] = append(w.then[key], f)
 }
 
-// Fail makes the task fail in the next [World.Apply], without changing anything. A task that
-// only waits, checks or reads fails even if it has succeeded so far; any other needs work to do.
+// Fail makes the task fail in the next [World.Apply], without changing anything. As in a run,
+// a script that always runs still notifies its handlers. A task that only waits, checks or
+// reads fails even if it has succeeded so far; any other needs work to do.
 // Of several tasks with that name, each call fails one more, in the order of the run.
 //
 // The test fails if no Apply follows, or if that has no such task to fail.

@@ -212,7 +212,7 @@ func (r Role) Sample() (before, after string) {
 	if r.Absent {
 		return before, before
 	}
-	s.Found = &foundRole{Attributes: map[string]bool{}, Limit: *cmp.Or(r.ConnectionLimit, new(-1)), Expires: r.Expires}
+	s.Found = &foundRole{Attributes: map[string]bool{"LOGIN": true, "INHERIT": true}, Limit: *cmp.Or(r.ConnectionLimit, new(-1)), Expires: r.Expires}
 	for _, a := range r.Attributes {
 		name, on := attribute(a)
 		s.Found.Attributes[name] = on

@@ -9,9 +9,8 @@ import (
 )
 
 // AfterChange takes the tasks of one host before and after an edit of its recipe. It returns what the probe prints for
-// each new or edited task that has work to do or fails, by its position among the later ones. It leaves out those
-// without a model, and those whose path no earlier task has. It also leaves out a failure if the kind of file is a
-// guess, or if a script may have moved the file.
+// each new or edited task, by its position among the later ones. It leaves out those without a model, and those whose
+// path no earlier task has. If the file is a guess, or if a script may have changed it, a task must have work to do.
 func AfterChange(earlier, later []tasks.Task) map[int]string {
 	defer func() { _ = recover() }() // the run reports a panic for its task
 	all := slices.Concat(earlier, later)
@@ -37,7 +36,9 @@ func AfterChange(earlier, later []tasks.Task) map[int]string {
 			since := all[byPath[s.path()][0].position:s.position]
 			isInDoubt := m.madeUp[s.path()] || slices.ContainsFunc(since, isScript)
 			output, state := m.test(s)
-			if state == different && !(isInDoubt && s.fails(output)) {
+			hasWork := state == different && !(isInDoubt && s.fails(output))
+			isDone := state == inSync && s.modeled && !isInDoubt && !m.lacks(s)
+			if hasWork || isDone {
 				outputs[s.position-len(earlier)] = output
 			}
 		}

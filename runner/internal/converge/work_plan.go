@@ -69,6 +69,10 @@ func (it *item) planFrom(output string) (p plan) {
 		p.change.Found = "it stays pending until after the task that has notified it"
 		return p
 	}
+	if output == program.UnknownDifference && it.host.fleet.cfg.FallbackPlan != nil {
+		p.change.Differ("state", "different", "in sync", ":")
+		return p
+	}
 	if it.step.NoteProbe != nil {
 		it.step.NoteProbe(output)
 	}

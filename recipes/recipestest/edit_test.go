@@ -1,0 +1,103 @@
+package recipestest_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/recipestest"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/nftables"
+	"github.com/hrun-dev/hrun/tasks/openssl"
+	"github.com/hrun-dev/hrun/tasks/packages"
+	"github.com/hrun-dev/hrun/tasks/postgresql"
+	"github.com/hrun-dev/hrun/tasks/sysctl"
+	"github.com/hrun-dev/hrun/tasks/systemd"
+	"github.com/hrun-dev/hrun/tasks/ufw"
+	"github.com/hrun-dev/hrun/tasks/user"
+)
+
+// systemEdits would change the machine that runs the test, so no run confirms them here.
+func systemEdits() map[string]edit {
+	member := func(groups ...string) user.User { return user.User{Name: "ann", Groups: user.In(groups...)} }
+	timer := systemd.Timer{Name: "report", Command: "/bin/true", OnCalendar: []string{"daily"}}
+	table := func(port string) nftables.Table {
+		return nftables.Table{Name: "site", Rules: "chain input {\n\ttcp dport " + port + " drop\n}\n"}
+	}
+	persistent := table("1")
+	persistent.Persistent = true
+	installed := func(names ...string) packages.Set { return packages.Set{Names: names} }
+	role := postgresql.Role{Name: "shop"}
+	expiring := func(v string) tasks.Task { return postgresql.Role{Name: "shop", Expires: "203" + v + "-01-01"} }
+	certificate := func(name string, days int) openssl.Certificate {
+		return openssl.Certificate{Path: "/etc/site.crt", Key: "/etc/site.key", Names: []string{name}, Days: days}
+	}
+	return map[string]edit{
+		"another group":           becomes("restarts", member("adm"), member("adm", "sudo")),
+		"fewer groups":            becomes("nothing", member("adm", "sudo"), member("adm")),
+		"user removed":            becomes("restarts", member("adm"), user.User{Name: "ann", Absent: true}),
+		"user is back":            becomes("restarts", user.User{Name: "ann", Absent: true}, member("adm")),
+		"two tasks for one user":  {"nothing", func(string) restarting { return restarting{member("adm"), member("sudo")} }},
+		"timer removed":           becomes("restarts", timer, systemd.Timer{Name: "report", Absent: true}),
+		"timer is back":           becomes("restarts", systemd.Timer{Name: "report", Absent: true}, timer),
+		"unit is on again":        becomes("restarts", systemd.Off("shop"), systemd.Running("shop")),
+		"unit is still masked":    becomes("fails", systemd.Unit{Name: "shop", Mask: systemd.Masked}, systemd.Running("shop")),
+		"other rules":             becomes("restarts", table("1"), table("2")),
+		"table is persistent now": becomes("restarts", table("1"), persistent),
+		"rule removed":            becomes("restarts", ufw.Rule{Port: "80"}, ufw.Rule{Port: "80", Absent: true}),
+		"another file of settings": versioned("restarts", func(v string) tasks.Task {
+			return sysctl.Value{Key: "vm.swappiness", Value: "1", File: "/etc/sysctl.d/" + v + ".conf"}
+		}),
+		"another package":          becomes("restarts", installed("bc"), installed("bc", "cron")),
+		"fewer packages":           becomes("nothing", installed("bc", "cron"), installed("cron")),
+		"package removed":          becomes("restarts", installed("bc", "cron"), packages.Set{Absent: []string{"bc"}}),
+		"package is still absent":  becomes("nothing", packages.Set{Absent: []string{"bc", "cron"}}, packages.Set{Absent: []string{"bc"}}),
+		"another version":          versioned("restarts", func(v string) tasks.Task { return installed("bc=" + v) }),
+		"role cannot log in":       becomes("restarts", role, postgresql.Role{Name: "shop", Attributes: []string{"NOLOGIN"}}),
+		"role can still log in":    becomes("nothing", role, postgresql.Role{Name: "shop", Attributes: []string{"LOGIN"}}),
+		"role expires later":       versioned("restarts", expiring),
+		"expiry is left alone":     becomes("nothing", expiring("1"), role),
+		"another name to certify":  becomes("restarts", certificate("a.example", 0), certificate("b.example", 0)),
+		"days of the next renewal": becomes("nothing", certificate("a.example", 0), certificate("a.example", 400)),
+	}
+}
+
+func TestSimulatedEditOfTheSystem(t *testing.T) {
+	inv := recipestest.Inventory(t, "web")
+	for name, e := range systemEdits() {
+		t.Run(name, func(t *testing.T) {
+			world := recipestest.SimulateAfter(t, recipestest.Build(t, inv, e.of("1")), recipestest.Build(t, inv, e.of("2")))
+			checked := world.Check()
+			story := world.Apply()
+			if got := outcome(strings.Contains(story, "handler restart"), strings.Contains(story, ", failed")); got != e.want {
+				t.Errorf("got %s, want %s:\n%s", got, e.want, story)
+			}
+			if (checked == "") != (story == "") || strings.Contains(checked, ", failed") != (e.want == "fails") {
+				t.Errorf("the check differs:\n%s", checked)
+			}
+			if left := world.Check(); left != "" && e.want != "fails" {
+				t.Errorf("a second run would change:\n%s", left)
+			}
+		})
+	}
+}
+
+func TestCheckAfterAResultSeesTheEarlierPlay(t *testing.T) {
+	r := recipe(func(p *recipes.Play) error {
+		var asked recipes.Step
+		p.Stage("ask", p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error {
+			asked = h.Task(command.Read{Name: "ask", Script: "true"})
+			return nil
+		}))
+		_, known := p.Result(asked)
+		if !known {
+			return nil
+		}
+		return p.On("all", recipes.RoleFunc(func(h *recipes.Host) error { h.Do(user.User{Name: "ann"}); return nil }))
+	})
+	inv := recipestest.Inventory(t, "web")
+	if left := recipestest.SimulateAfter(t, recipestest.Build(t, inv, r), recipestest.Build(t, inv, r)).Check(); left != "" {
+		t.Error(left)
+	}
+}
