@@ -38,7 +38,7 @@ func (x *extra) setPart(p dottedKey) error {
 		x.parts = append(x.parts, p)
 		return nil
 	}
-	changed, err := p.in(whole)
+	changed, err := p.in(whole, "")
 	if err == nil {
 		x.whole.Set(p.name, changed)
 	}
@@ -58,8 +58,8 @@ func parseDottedKey(key string, value value.Node) (dottedKey, bool, error) {
 	return dottedKey{words[0], words[1:], value}, true, nil
 }
 
-// in returns a copy of the variable with the part set.
-func (p dottedKey) in(variable value.Node) (value.Node, error) {
+// in returns a copy of the variable with the part set. Host is empty for a variable from -e.
+func (p dottedKey) in(variable value.Node, host string) (value.Node, error) {
 	changed, broken := variable.With(p.path, p.value)
 	if broken.Kind == value.Null {
 		return changed, nil
@@ -69,7 +69,15 @@ func (p dottedKey) in(variable value.Node) (value.Node, error) {
 	if broken.Place.File != "" {
 		from = fmt.Sprintf(" (%s)", broken.Place)
 	}
-	return value.Node{}, p.value.Place.Errorf("%s.%s: %s is %s, not a mapping%s", p.name, strings.Join(p.path, "."), through, broken.Kind, from)
+	key := p.name + "." + strings.Join(p.path, ".")
+	if !broken.Template {
+		return value.Node{}, p.value.Place.Errorf("%s: %s is %s, not a mapping%s", key, through, broken.Kind, from)
+	}
+	if host != "" {
+		from = " for host " + host + from
+	}
+	return value.Node{}, p.value.Place.Errorf("%s: %s is a template%s, and a dotted key cannot set part of its result; "+
+		"set a variable that the template reads, or all of %s, as JSON", key, through, from, through)
 }
 
 // apply sets the variables on the hosts. A part is set on the hosts that have its
@@ -87,7 +95,7 @@ func (x *extra) apply(hosts []Host) error {
 				hosts[i].parts = vars
 			}
 			before := vars[p.name]
-			changed, err := p.in(before.node)
+			changed, err := p.in(before.node, h.Name)
 			if err != nil {
 				return err
 			}

@@ -90,3 +90,23 @@ func TestPartsThatLeadThroughNoMapping(t *testing.T) {
 		}
 	}
 }
+
+func TestPartOfATemplate(t *testing.T) {
+	t.Chdir(t.TempDir())
+	write(t, "inv.yml", "all:\n  hosts:\n    a: {app: {port: 1}, db: {tls: '{{ base }}'}}\n    b: {app: '{{ base }}'}\n")
+	inv, err := Load("inv.yml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	const advice = ", and a dotted key cannot set part of its result; set a variable that the template reads, or all of "
+	for assignment, want := range map[string]string{
+		"app.port=2":       "-e: app.port: app is a template for host b (inv.yml:4)" + advice + "app, as JSON",
+		"db.tls.port=2":    "-e: db.tls.port: db.tls is a template for host a (inv.yml:3)" + advice + "db.tls, as JSON",
+		"x={{base}} x.y=2": "-e: x.y: x is a template (-e)" + advice + "x, as JSON",
+	} {
+		_, err := inv.WithExtra(assignment)
+		if err == nil || err.Error() != want {
+			t.Errorf("%s: %v\nwant %s", assignment, err, want)
+		}
+	}
+}

@@ -42,6 +42,8 @@ type Obstacle struct {
 	Kind  Kind // null if there is none
 	Place Place
 	Depth int // keys before it
+
+	Template bool // its result may well be a mapping
 }
 
 // With returns a copy of the mapping with the value at path, creating intermediate
@@ -55,7 +57,7 @@ func (n Node) With(path []string, value Node) (Node, Obstacle) {
 	}
 	n = n.Structured()
 	if n.Kind != Mapping {
-		return Node{}, Obstacle{Kind: n.Kind, Place: n.Place}
+		return Node{}, Obstacle{Kind: n.Kind, Place: n.Place, Template: n.IsTemplate()}
 	}
 	inner, _ := n.Get(path[0])
 	inner, broken := inner.With(path[1:], value)
