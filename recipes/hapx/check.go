@@ -31,7 +31,8 @@ const (
 
 var hostName = lazyregexp.New(`^[A-Za-z0-9][A-Za-z0-9_.-]*$`)
 
-// WithDefaults returns a copy with defaults in place of zero fields.
+// WithDefaults returns a copy with defaults in place of zero fields. The timeouts of Device
+// are derived from Corosync.Token, so call it after you have set or decoded the parameters.
 func (r Recipe) WithDefaults() Recipe {
 	r.Cluster = cmp.Or(r.Cluster, r.Instance, "haproxy-cluster")
 	if !r.VIP.IsValid() && r.Instance == "" {

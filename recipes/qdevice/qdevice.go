@@ -29,20 +29,27 @@ type Settings struct {
 	// Timeout is the device's heartbeat timeout, in whole milliseconds; default: the
 	// token timeout. With corosync's own 10s, an isolated node would not notice before
 	// its peer takes over.
-	Timeout time.Duration
+	Timeout time.Duration `hrun:"derived"`
 
 	// SyncTimeout is how long corosync waits for the device's vote after a membership
-	// change, in whole milliseconds; default: the token timeout plus 2s. With corosync's
+	// change, in whole milliseconds; default: Timeout plus 2s. With corosync's
 	// own 30s, the peer would have to wait for the arbiter to notice.
-	SyncTimeout time.Duration
+	SyncTimeout time.Duration `hrun:"derived"`
 }
 
+// The limits of both timeouts; see corosync-qdevice(8).
+const (
+	minTimeout = 2 * time.Second
+	maxTimeout = 2 * time.Minute
+)
+
 // WithDefaults returns a copy with defaults in place of zero fields. token is
-// corosync's token timeout.
+// corosync's token timeout. The default timeouts stay within the limits of
+// [Settings.Validate].
 func (s Settings) WithDefaults(token time.Duration) Settings {
 	s.Valid = cmp.Or(s.Valid, 365*24*time.Hour)
-	s.Timeout = cmp.Or(s.Timeout, max(token, 2*time.Second))
-	s.SyncTimeout = cmp.Or(s.SyncTimeout, s.Timeout+2*time.Second)
+	s.Timeout = cmp.Or(s.Timeout, max(min(token, cmp.Or(s.SyncTimeout, maxTimeout)), minTimeout))
+	s.SyncTimeout = cmp.Or(s.SyncTimeout, min(s.Timeout+2*time.Second, maxTimeout))
 	return s
 }
 
@@ -52,7 +59,7 @@ func (s Settings) Validate() error {
 	switch {
 	case s.Valid < time.Hour:
 		return fmt.Errorf("a certificate lifetime of %v is too short, want at least an hour", s.Valid)
-	case s.Timeout < 2*time.Second, s.SyncTimeout < s.Timeout, s.SyncTimeout > 2*time.Minute:
+	case s.Timeout < minTimeout, s.SyncTimeout < s.Timeout, s.SyncTimeout > maxTimeout:
 		return fmt.Errorf("timeouts of %v and %v: want 2s <= timeout <= sync_timeout <= 2m", s.Timeout, s.SyncTimeout)
 	}
 	return nil

@@ -52,15 +52,53 @@ func isSet(inv *inventory.Inventory, variable string) bool {
 func Defaults[R any](recipe R) R {
 	made := copyOf(recipe)
 	if hasDefaults(made.Type()) {
-		made.Set(made.Addr().MethodByName("WithDefaults").Call(nil)[0])
-		for _, p := range decode.Parameters(made, nil) {
-			if p.Derived && p.Value.CanSet() {
-				p.Value.SetZero()
-			}
-		}
+		made.Set(withDefaults(made))
+		clearDerived(made)
 		overlay(made, copyOf(recipe)) // the method may ignore its receiver
 	}
 	return like(recipe, made)
+}
+
+func withDefaults(v reflect.Value) reflect.Value {
+	return v.Addr().MethodByName("WithDefaults").Call(nil)[0]
+}
+
+// clearDerived removes the defaults that the built-in recipes within a value have derived, so that
+// Build derives them from the inventory's values. It keeps a default that an enclosing recipe has chosen.
+func clearDerived(v reflect.Value) {
+	if !decode.IsGroup(v.Type()) {
+		return
+	}
+	_, isRecipe := v.Type().MethodByName("Build")
+	if !isRecipe || !isBuiltIn(v.Type()) || !hasDefaults(v.Type()) {
+		for _, field := range v.Fields() {
+			clearDerived(settable(field))
+		}
+		return
+	}
+	for _, index := range derivedIndexes(v.Type(), nil) {
+		field := v.FieldByIndex(index)
+		had := reflect.ValueOf(field.Interface())
+		field.SetZero()
+		if !withDefaults(v).FieldByIndex(index).Equal(had) {
+			field.Set(had)
+		}
+	}
+}
+
+// derivedIndexes locates the derived fields of a struct. [decode.Parameters] is too slow for that,
+// since the command needs them whenever it starts.
+func derivedIndexes(t reflect.Type, outer []int) (all [][]int) {
+	for f := range t.Fields() {
+		index := slices.Concat(outer, f.Index)
+		switch {
+		case decode.IsDerived(f):
+			all = append(all, index)
+		case f.IsExported() && decode.IsGroup(f.Type):
+			all = append(all, derivedIndexes(f.Type, index)...)
+		}
+	}
+	return all
 }
 
 func hasDefaults(t reflect.Type) bool {
