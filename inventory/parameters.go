@@ -25,6 +25,14 @@ import (
 // The error is a [*multierror.Error] of [*ParameterError]; into may then be partly
 // filled.
 func (h Host) Decode(variable string, into any) error {
+	if h.env == nil {
+		return h.decode(variable, into, nil)
+	}
+	return h.decode(variable, into, &h.env.used.decoded)
+}
+
+// decode is [Host.Decode] with the ledger to tell, which may be nil.
+func (h Host) decode(variable string, into any, decoded *decode.Ledger) error {
 	v, ok := h.Vars[variable]
 	v.use()
 	target := reflect.ValueOf(into)
@@ -34,9 +42,8 @@ func (h Host) Decode(variable string, into any) error {
 		}
 		return fmt.Errorf("variable %q: cannot decode into a %T; it must be a pointer", variable, into)
 	}
-	var decoded *decode.Ledger
-	if ok && h.env != nil {
-		decoded = &h.env.used.decoded
+	if !ok {
+		decoded = nil
 	}
 	var faults *multierror.Error
 	for _, f := range decode.Variable(variable, v.node, target.Elem(), h.scope(), decoded) {
@@ -57,7 +64,7 @@ func (inv *Inventory) Parameters(recipe string, into any) error {
 		return nil // each of its fields is a variable of its own
 	}
 	if c := inv.chosen; c != nil && c.variable == recipe {
-		return c.host.Decode(recipe, into)
+		return c.host.decode(recipe, into, decode.LedgerOf(inv))
 	}
 	hosts, grouped := inv.group(recipe)
 	if !grouped {
@@ -68,12 +75,12 @@ func (inv *Inventory) Parameters(recipe string, into any) error {
 	}
 	first := hosts[0]
 	if _, err := first.Evaluate(recipe); err != nil {
-		return cmp.Or(first.Decode(recipe, into), err) // which names the parameter
+		return cmp.Or(first.decode(recipe, into, nil), err) // which names the parameter
 	}
 	if err := agree(recipe, hosts); err != nil {
 		return err
 	}
-	if err := first.Decode(recipe, into); err != nil {
+	if err := first.decode(recipe, into, decode.LedgerOf(inv)); err != nil {
 		return err
 	}
 	if uniform, ok := into.(interface{ ParameterGroups() []string }); ok {

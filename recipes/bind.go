@@ -41,7 +41,8 @@ func (b bound) Build(p *Play) error {
 	}
 	warn := func(w string) { p.Warn("%s", w) }
 	binding.WarnOfMisspelled(p.Inventory, b.variable, b.recipe, warn)
-	r, err := perVariant(p.Inventory, b.variable, included, func(inv *inventory.Inventory) (Recipe, error) {
+	view := binding.ForBuild(p.Context(), p.Inventory, b.variable, b.recipe)
+	r, err := perVariant(view, b.variable, included, func(inv *inventory.Inventory) (Recipe, error) {
 		return binding.Bind(inv, b.variable, b.recipe, warn)
 	})
 	if err != nil {
@@ -62,7 +63,7 @@ func (p *Play) buildAudited(name string, r Recipe) error {
 
 // audit builds a recipe, and then reports what finish finds, since the recipe may decode parameters itself.
 func (p *Play) audit(r Recipe, finish func(*binding.Audit) (warnings []string, missing error)) error {
-	audit := binding.StartAudit(p.Inventory)
+	audit := binding.StartAudit(p.Context(), p.Inventory)
 	err := p.buildRecipe(r)
 	if len(p.known) == 0 && slices.ContainsFunc(p.Needs(), func(n Need) bool { return !program.IsResult(n.Name) }) {
 		return err // it may decode them once it has its facts, and no task runs before that build

@@ -1,6 +1,7 @@
 package hapx
 
 import (
+	"github.com/hrun-dev/hrun/internal/program/binding"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/haproxy"
 	"github.com/hrun-dev/hrun/recipes/internal/cluster/availability"
@@ -13,6 +14,7 @@ import (
 // resources. Removed nodes leave in extra stages after preflight.
 func (r Recipe) Build(p *recipes.Play) error {
 	p.RefuseUndo()
+	binding.WarnOfUnbound(p.Context(), p.Inventory, "hapx", r, func(w string) { p.Warn("%s", w) })
 	nodes, removed, err := r.Nodes(p.Inventory)
 	if err != nil {
 		return err

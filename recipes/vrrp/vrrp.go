@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/program/binding"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/firewall"
@@ -136,6 +137,7 @@ func (r Recipe) VIPs() []vip.Address {
 // check the result.
 func (r Recipe) Build(p *recipes.Play) error {
 	p.RefuseUndo()
+	binding.WarnOfUnbound(p.Context(), p.Inventory, "vrrp", r, func(w string) { p.Warn("%s", w) })
 	nodes, removed, err := r.Nodes(p.Inventory)
 	if err != nil {
 		return err

@@ -1,7 +1,7 @@
 package binding
 
 import (
-	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -25,8 +25,8 @@ type Audit struct {
 }
 
 // StartAudit is called before the recipe is built.
-func StartAudit(inv *inventory.Inventory) *Audit {
-	ledger := cmp.Or(decode.LedgerOf(inv), &decode.Ledger{})
+func StartAudit(ctx context.Context, inv *inventory.Inventory) *Audit {
+	ledger := ledgerOfBuild(ctx, inv)
 	return &Audit{inv: inv, ledger: ledger, before: ledger.Types()}
 }
 
@@ -39,10 +39,10 @@ func (a *Audit) Finish(name string, recipe any) (warnings []string, err error) {
 	}
 	t := copyOf(recipe).Type()
 	names := variableNames(name, recipe, t)
-	unbound := a.unbound(names, given)
-	advice := fmt.Sprintf("pass the recipe through recipes.Bind(%q, ...)", slices.Concat(unbound, names)[0])
+	unbound := a.unbound(names, t, given)
+	advice := bindAdvice(slices.Concat(unbound, names)[0])
 	for _, variable := range unbound {
-		warnings = append(warnings, warning.UnboundParameters.Labelf("the inventory sets %s, but the recipe %s has not got those parameters; %s", variable, name, advice))
+		warnings = append(warnings, unboundWarning(variable, name, advice))
 	}
 	missing, doubtful := a.missing(given)
 	if len(unbound) > 0 { // that is where they were to come from
@@ -57,12 +57,20 @@ func (a *Audit) Finish(name string, recipe any) (warnings []string, err error) {
 	return warnings, err
 }
 
+func bindAdvice(variable string) string {
+	return fmt.Sprintf("pass the recipe through recipes.Bind(%q, ...)", variable)
+}
+
+func unboundWarning(variable, recipe, advice string) string {
+	return warning.UnboundParameters.Labelf("the inventory sets %s, but the recipe %s has not got those parameters; %s", variable, recipe, advice)
+}
+
 // FinishBound is like [Audit.Finish] for a recipe as it was passed to [Bind]. It checks the lists, maps and
 // pointers that the program has set, since those are not decoded.
 func (a *Audit) FinishBound(variable string, recipe any) (warnings []string, err error) {
 	given := copyOf(recipe)
 	skipped := a.decoded()
-	delete(skipped, given.Type()) // a concurrent run may have bound it
+	delete(skipped, given.Type()) // a concurrent run may have decoded it
 	missing, doubtful := a.missing(withinReferences(decode.Parameters(given, skipped)))
 	warn := func(text string) { warnings = append(warnings, text) }
 	warnOfZeros(variable, doubtful, "which is required; unless you mean 0, set the field", warn)
@@ -98,7 +106,7 @@ func withinReferences(all []decode.Parameter) (within []decode.Parameter) {
 
 // variableNames returns the variables that may be meant for a recipe, the most likely first.
 func variableNames(name string, recipe any, t reflect.Type) []string {
-	if r, ok := recipe.(interface{ Variable() string }); ok {
+	if r, ok := recipe.(Cluster); ok {
 		return []string{r.Variable()}
 	}
 	if !strings.Contains(name, ".") {
@@ -113,19 +121,22 @@ func usualNames(t reflect.Type) []string {
 	return []string{ofType, path.Base(t.PkgPath())}
 }
 
-// unbound returns the variables that nothing has read, and that have one of the names or else
-// consist of the recipe's parameters.
-func (a *Audit) unbound(names []string, parameters []decode.Parameter) (found []string) {
-	unused := a.inv.Unused()
+// unbound returns the variables that nothing has read for a recipe of type t, and that have one of
+// the names or else consist of its parameters.
+func (a *Audit) unbound(names []string, t reflect.Type, parameters []decode.Parameter) (found []string) {
+	if slices.ContainsFunc(names, a.ledger.Has) {
+		return nil
+	}
+	unused, seen := a.inv.Unused(), map[string]bool{}
 	for _, h := range a.inv.Hosts() {
 		for name, v := range h.Vars {
-			if v.Source == "" && !a.ledger.Has(name) { // a program has set it
+			isFirst := !seen[name]
+			seen[name] = true
+			// Unused leaves out what a program has set.
+			if (v.Source == "" || isFirst && a.isReadForOthers(name, names, t)) && !a.ledger.Has(name) {
 				unused[name] = v
 			}
 		}
-	}
-	if slices.ContainsFunc(names, a.ledger.Has) {
-		return nil
 	}
 	if i := slices.IndexFunc(names, func(name string) bool { _, is := unused[name]; return is }); i >= 0 {
 		return names[i : i+1]
@@ -136,6 +147,15 @@ func (a *Audit) unbound(names []string, parameters []decode.Parameter) (found []
 		}
 	}
 	return found
+}
+
+// isReadForOthers reports whether a variable may be meant for a recipe of type t, even though hrun has read it.
+func (a *Audit) isReadForOthers(variable string, names []string, t reflect.Type) bool {
+	bound := a.ledger.Bound(variable)
+	if !slices.Contains(names, variable) {
+		return slices.Contains(bound, t)
+	}
+	return len(bound) > 0 || isBuiltIn(t) && t.Implements(reflect.TypeFor[Cluster]())
 }
 
 // WarnOfMisspelled reports a variable that looks like a misspelling of the recipe's type or package name. It only

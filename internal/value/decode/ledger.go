@@ -3,8 +3,8 @@ package decode
 import (
 	"encoding"
 	"fmt"
-	"maps"
 	"reflect"
+	"slices"
 	"sync"
 )
 
@@ -15,12 +15,21 @@ type Ledger struct {
 	types     map[reflect.Type]int
 	variables map[string]bool
 	zeros     map[fieldID]bool
+	bound     map[string][]reflect.Type // see [Ledger.Bound]
+
+	outer *Ledger // see [Ledger.Inner]
 }
+
+// Inner returns a ledger that also answers for l, but keeps its own entries from l.
+func (l *Ledger) Inner() *Ledger { return &Ledger{outer: l} }
 
 type fieldID struct {
 	of  reflect.Type
 	key string
 }
+
+// NoteReported makes a variable count as decoded, once hrun has warned that it is not.
+func (l *Ledger) NoteReported(variable string) { l.note(variable, reflect.TypeFor[any](), nil) }
 
 func (l *Ledger) note(variable string, into reflect.Type, zeros []fieldID) {
 	l.mu.Lock()
@@ -37,23 +46,56 @@ func (l *Ledger) note(variable string, into reflect.Type, zeros []fieldID) {
 
 // Types returns how often each type was decoded.
 func (l *Ledger) Types() map[reflect.Type]int {
+	all := map[reflect.Type]int{}
+	if l.outer != nil {
+		all = l.outer.Types()
+	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return maps.Clone(l.types)
+	for t, n := range l.types {
+		all[t] += n
+	}
+	return all
 }
 
 // Has reports whether the variable was decoded.
 func (l *Ledger) Has(variable string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.variables[variable]
+	return l.variables[variable] || l.outer != nil && l.outer.Has(variable)
 }
 
 // SetToZero reports whether a variable has set a field of a struct to 0, false or the like.
 func (l *Ledger) SetToZero(of reflect.Type, key string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.zeros[fieldID{of, key}]
+	return l.zeros[fieldID{of, key}] || l.outer != nil && l.outer.SetToZero(of, key)
+}
+
+// NoteBound tells the outermost ledger that a variable is about to be read for a recipe of a type.
+func (l *Ledger) NoteBound(variable string, to reflect.Type) {
+	if l.outer != nil {
+		l.outer.NoteBound(variable, to)
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.bound == nil {
+		l.bound = map[string][]reflect.Type{}
+	}
+	if !slices.Contains(l.bound[variable], to) {
+		l.bound[variable] = append(l.bound[variable], to)
+	}
+}
+
+// Bound returns the types of the recipes for which any build has read a variable.
+func (l *Ledger) Bound(variable string) []reflect.Type {
+	if l.outer != nil {
+		return l.outer.Bound(variable)
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.Clone(l.bound[variable])
 }
 
 // Hook gives hrun the ledger and the warnings of an exported type that embeds it, without adding to that type's API.
@@ -78,6 +120,11 @@ func (h Hook) hookedLedger() *Ledger { return h.ledger }
 
 // LedgerOf returns the ledger of a value that embeds a [Hook]. It may be nil.
 func LedgerOf(v interface{ hookedLedger() *Ledger }) *Ledger { return v.hookedLedger() }
+
+func (h *Hook) setLedger(l *Ledger) { h.ledger = l }
+
+// SetLedger replaces the ledger of a value that embeds a [Hook].
+func SetLedger(v interface{ setLedger(*Ledger) }, l *Ledger) { v.setLedger(l) }
 
 // Parameter is a field that a variable can set.
 type Parameter struct {
