@@ -6,9 +6,11 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/recipestest"
 	"github.com/hrun-dev/hrun/recipes/secrets"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/plan"
+	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -38,4 +40,32 @@ func TestStalePlanNamesTheEditedFileOfARelease(t *testing.T) {
 	}
 	causes, _, _ := strings.Cut(stale.Error(), "\n  a: ")
 	l.expectText(causes, "the plan is out of date, and nothing was changed; plan again\n  tree "+l.path("a", "release-2/files")+": run content differs from the plan")
+}
+
+// A deferred task makes a plan pin all variables, which the saved one has not done.
+func TestNewDeferredTaskDoesNotMakeVariablesNew(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a")
+	asks := false
+	build := recipe(func(p *recipes.Play) error {
+		return p.On("a", asRole(func(h *recipes.Host) {
+			h.Do(command.Run{Name: "first", Script: "true"}, file.Content{Path: l.path("a", "file")})
+			if asks {
+				h.Do(recipes.Deferred{Name: "ask", From: l.host, Source: "true", Make: func([]recipes.Answer) (recipes.Resolved, error) {
+					return recipes.Resolved{Task: command.Run{Name: "second", Script: "true"}}, nil
+				}})
+			}
+		}))
+	})
+	client := runner.New(recipestest.Inventory(t, "a ansible_connection=local color=red hrun_state="+l.path("a", "state")), runner.Options{})
+	saved, _, err := recipes.Must(client.Prepare(t.Context(), build)).Plan(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	asks = true
+	_, err = recipes.Must(client.Prepare(t.Context(), build)).ApplyPlan(t.Context(), saved)
+	stale, isStale := errors.AsType[*plan.StaleError](err)
+	if !isStale || strings.Contains(stale.Error(), "color") {
+		t.Errorf("got %v", err)
+	}
 }

@@ -57,3 +57,20 @@ func unmatched(inputs, others map[string]string) map[string]string {
 	maps.DeleteFunc(inputs, func(_, digest string) bool { return has[digest] })
 	return inputs
 }
+
+// WithoutUnpinned takes the result of [Changes]. If a plan has pinned no file and no variable, it drops those that
+// only seem new for that reason.
+func WithoutUnpinned(changes []string, pinned map[string]string) (left []string) {
+	isGeneral := func(name string) bool { return strings.HasPrefix(name, File) || strings.HasPrefix(name, Variable) }
+	for name := range pinned {
+		if isGeneral(name) {
+			return changes
+		}
+	}
+	for _, change := range changes {
+		if !isGeneral(change) {
+			left = append(left, change)
+		}
+	}
+	return left
+}

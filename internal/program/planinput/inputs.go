@@ -29,6 +29,8 @@ type Inputs struct {
 
 	JobTokens []string // see [Applied.JobTokens]
 
+	HasAll bool // it has all variables and code, since some work may use any of them
+
 	Planned *Guard // of the plan that the inputs are compared with; may be nil
 
 	parts    map[string]map[string]bool
