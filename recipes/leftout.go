@@ -18,12 +18,16 @@ func (p *Play) applyLeftOutRules() {
 		if slices.ContainsFunc(parts, func(h *Host) bool { return slices.ContainsFunc(h.Work, isRuleTask) }) {
 			continue
 		}
+		warned := len(p.Warnings)
 		for _, h := range parts {
 			p.holdBack(h, rule)
 			i := slices.IndexFunc(h.unfiltered, isRuleTask)
 			if i >= 0 && rule.Instead != nil {
 				p.addInstead(h, rule, h.unfiltered[i].caller)
 			}
+		}
+		if rule.Warns && len(p.Warnings) == warned {
+			p.Warn("%s", warning.LeftoverHandler.Labelf("%s: %s, so its service may be down; %s", rule.Host, rule.Why, applyAll))
 		}
 	}
 }

@@ -17,8 +17,8 @@ import (
 //
 //	Before, the work, After, Gate
 //
-// unless it has nothing to change. An unfinished update is recorded on the host.
-// If a run is interrupted, the next run finishes that host,
+// unless it has nothing to change. If there is a Before, an After or a Gate, an unfinished update
+// is recorded on the host. If a run is interrupted, the next run then finishes that host,
 // including After and Gate, before it starts another, unless Serial takes all hosts at once.
 type Rolling struct {
 	Name   string  // required, and unique on a host; hosts with the same name are in the same update

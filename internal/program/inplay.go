@@ -3,10 +3,11 @@ package program
 import "cmp"
 
 // InPlay, embedded in a host under an unexported name, lets only hrun's own packages find the
-// host's play, and say which line its work is from.
+// host's play, say which line its work is from, and say that its update is unfinished.
 type InPlay[P any] struct {
-	play *P
-	from Caller // see [AddFrom]
+	play       *P
+	from       Caller // see [AddFrom]
+	unfinished string // see [Part.Unfinished]
 }
 
 // NewInPlay returns an InPlay that follows a host's own field.
@@ -36,3 +37,13 @@ func AddFrom(host attributed, place Caller) (done func()) {
 
 // PlaceFor returns the place for work that a host gets from a caller.
 func PlaceFor(host attributed, caller Caller) Caller { return cmp.Or(*host.addedFrom(), caller) }
+
+func (in *InPlay[P]) unfinishedWork() *string { return &in.unfinished }
+
+type updated interface{ unfinishedWork() *string }
+
+// SetUnfinished sets [Part.Unfinished] for the rolling update of a host's stage.
+func SetUnfinished(host updated, work string) { *host.unfinishedWork() = work }
+
+// UnfinishedOf returns the text from [SetUnfinished], or "".
+func UnfinishedOf(host updated) string { return *host.unfinishedWork() }

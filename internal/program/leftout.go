@@ -13,6 +13,7 @@ type LeftOut struct {
 
 	HoldsBack func(tasks.Action) bool // the handlers, in any stage, that then stay pending; may be nil
 	Why       string                  // completes "since", in the warning; may be empty if HoldsBack is nil
+	Warns     bool                    // Why is a warning even if the rule has no effect
 
 	Instead tasks.Task // is added after the host's other work in the task's stage, if there is any; may be nil
 }

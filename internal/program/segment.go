@@ -41,6 +41,10 @@ type Part struct {
 	MaxFail             Limit
 	Caller              Caller // of Host.RollingUpdate, or of its first handler
 
+	// Unfinished names the work that the host's facts show to be unfinished, as in "a release of shop". It may be
+	// empty. An update that has no marker only knows from this that the host may be out of service.
+	Unfinished string
+
 	Flattened []*Part // those that [Flatten] has made it from
 
 	// Titles returns those of the host's tasks in the whole stage, even if a filter has left them out. It may be nil.

@@ -36,6 +36,9 @@ func (r rollout) add(h *recipes.Host, installation []tasks.Task) {
 	if !r.found.unfinished { // a failure here would leave an unchecked release running
 		r.testDropIns(h, append(r.dropInWriters(h.Work), h.Work[len(h.Work)-1]))
 	}
+	if r.found.unfinished || r.found.otherProcess {
+		program.SetUnfinished(h, "a release of "+r.Name)
+	}
 	program.AddLeftOut(program.PlayOf(h).Context(), r.ifLeftOut(h, guard.String()))
 	if r.Release == "" && slices.Contains(r.found.present, r.to.name) {
 		h.Task(r.added())
@@ -104,6 +107,7 @@ func (r rollout) ifLeftOut(h *recipes.Host, task string) program.LeftOut {
 	case found.unfinished: // a restart would start a release that nothing checks or takes back
 		rule.HoldsBack = r.owns
 		rule.Why = "a release of " + r.Name + " is unfinished, and this run leaves it out"
+		rule.Warns = true
 	case found.overridden: // a restart would apply a drop-in that a full run refuses
 		rule.HoldsBack = r.owns
 		rule.Why = "a drop-in overrides the release of " + r.Name + ", and this run leaves the service out"

@@ -130,7 +130,10 @@ func (s Service) joinUpdate(h *recipes.Host) error {
 	return nil
 }
 
-var serviceName = lazyregexp.New(`^[a-z][a-z0-9_-]{0,30}$`)
+var (
+	serviceName        = lazyregexp.New(`^[a-z][a-z0-9_-]{0,30}$`)
+	emptiesEnvironment = lazyregexp.New(`(?m)^[ \t]*EnvironmentFile[ \t]*=[ \t\r]*$`)
+)
 
 func (s Service) validate() error {
 	switch {
@@ -142,6 +145,8 @@ func (s Service) validate() error {
 		return errors.New("there is nothing to ship: set Package, Binary, Directory or Files")
 	case s.Package == "" && len(s.BuildFlags) > 0:
 		return errors.New("setting BuildFlags requires a Package")
+	case emptiesEnvironment().MatchString(s.Unit):
+		return errors.New("an empty EnvironmentFile= in Unit would drop the release's environment and secrets")
 	case s.Keep < 2:
 		return errors.New("a host must Keep at least 2 releases: the running one, and one to go back to")
 	case s.Settle < 0 || s.Within < 0:

@@ -133,6 +133,8 @@ func TestRefusals(t *testing.T) {
 		{"without spaces", "", func(s *Service) { s.Command = []string{"app --serve"} }},
 		{"two files called run", "", func(s *Service) { s.Directory = dir }},
 		{"holds the secrets of hrun", "", func(s *Service) { s.Directory = directory(t, fstest.MapFS{"deploy/.hrun/secrets/ca": {}}) }},
+		{"empty EnvironmentFile=", "", func(s *Service) { s.Unit = "EnvironmentFile=\nEnvironmentFile=/etc/app" }},
+		{"must be UTF-8", "", func(s *Service) { s.Files["caf\xe9"] = "" }},
 		{"not a clean relative path", "", func(s *Service) { s.Files["../unit"] = "" }},
 		{"neither a program for Linux", "", func(s *Service) { s.Binary = dir + "/run" }},
 		{"cannot build for", "machine vax\n", func(s *Service) { s.Package = dir }},

@@ -68,6 +68,9 @@ func TestUnfinishedReleaseIsOnlyStartedByItsOwnTasks(t *testing.T) {
 		h := play.Stages[0].Hosts[0]
 		isDeclared := slices.ContainsFunc(h.Handlers, func(hd *recipes.Handler) bool { return hd.Name == "restart front" })
 		isFlushed := slices.ContainsFunc(h.Work, func(w recipes.Work) bool { return runsHandler(w, &recipes.Handler{Name: "restart front"}) })
+		if warns := strings.Contains(strings.Join(play.Warnings, ""), "a release of front is unfinished"); warns == c.restarts {
+			t.Errorf("%+v: warnings %q", c, play.Warnings)
+		}
 		if isDeclared != c.restarts || isFlushed != c.restarts {
 			t.Errorf("%+v: declared: %v, flushed: %v", c, isDeclared, isFlushed)
 		}
@@ -147,6 +150,40 @@ func TestSurveyFindsPendingWork(t *testing.T) {
 		found := recipes.Must(s.parse(string(recipes.Must(probe.Output()))))
 		if found.restartPending != isPending || slices.Contains(found.updates, update) != isPending {
 			t.Errorf("found %+v", found)
+		}
+	}
+}
+
+func TestUnfinishedHostsGoFirst(t *testing.T) {
+	canary := recipes.Batches{recipes.Hosts(1), recipes.Hosts(2)}
+	for _, c := range []struct {
+		serial           recipes.Batches
+		survey, on, want string
+	}{
+		{nil, "unfinished", "c", "c"},
+		{nil, "other-process", "c", "c"},
+		{nil, "restart-pending", "c", "a"},
+		{nil, "unfinished", "c d", "c"},
+		{canary, "unfinished", "c d", "c d"},
+		{canary, "unfinished", "b c d", "b"},
+	} {
+		known := recipes.Facts{}
+		hosts := []string{"a", "b", "c", "d"}
+		for _, host := range hosts {
+			survey := "machine x86_64\n" + healthyOnes("0a-1")
+			if strings.Contains(c.on, host) {
+				survey += c.survey + "\n"
+			}
+			known.Add(host, "shipped releases of app", survey)
+		}
+		inv := recipestest.Inventory(t, "[web]\n"+strings.Join(hosts, "\n"))
+		world := recipestest.Simulate(t, recipestest.BuildKnowing(t, known, inv, shipping(func(s *Service) { s.Serial = c.serial })))
+		for host := range strings.FieldsSeq(c.want) {
+			world.Fail(host, healthWait)
+		}
+		run := world.Apply()
+		if strings.Count(run, healthWait+", failed") != len(strings.Fields(c.want)) || strings.Contains(run, "file /opt/app/healthy") {
+			t.Errorf("%+v:\n%s", c, run)
 		}
 	}
 }

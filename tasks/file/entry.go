@@ -10,6 +10,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"unicode/utf8"
 )
 
 // Entry is a file, directory or link of a [Tree].
@@ -99,7 +100,9 @@ func (e Entry) tooLarge(size int64) error {
 func (e Entry) check() error {
 	kind, mode := e.Mode.Type(), e.Mode&^fs.ModeType
 	switch {
-	case !fs.ValidPath(e.Name) || e.Name == "." || strings.ContainsAny(e.Name, "\x00\n"):
+	case !utf8.ValidString(e.Name) || strings.ContainsAny(e.Name, "\x00\n"):
+		return fmt.Errorf("entry name %q must be UTF-8, without a newline or a NUL", e.Name)
+	case !fs.ValidPath(e.Name) || e.Name == ".":
 		return fmt.Errorf("entry name %q is not a clean relative path", e.Name)
 	case len(e.Body) > inline:
 		return e.tooLarge(int64(len(e.Body)))

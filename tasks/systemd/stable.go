@@ -48,5 +48,5 @@ func (u Unit) probeNote() sh.Script {
 
 // planEnded reports a service that the task has just started, and that has ended.
 func (u Unit) planEnded(c *tasks.Change) {
-	c.Found = fmt.Sprintf("but it ended within a second: see journalctl -u %s; set Stable to make this an error", u.Name)
+	c.Found = fmt.Sprintf("but it ended within a second: see journalctl -u %s; a systemd.Unit with Stable makes this an error", u.Name)
 }

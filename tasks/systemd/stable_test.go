@@ -42,7 +42,7 @@ if [ -e "$ROOT/later" ]; then printf '%s\n' ` + c.later + `; else printf '%s\n' 
 		case r.Status != 0 && strings.Contains(r.Stderr, "the journal"):
 			got = "fails"
 		case err != nil || !left.Empty():
-		case strings.Contains(left.Found, "set Stable"):
+		case strings.Contains(left.Found, "with Stable"):
 			got = "says so"
 		case left.Found == "":
 			got = "runs"

@@ -31,7 +31,7 @@ func pools() []pool {
 		of(1, `recipes/hapx\.TestLab(ChangedCorosync.*|KilledBetween.*|NewKey.*|Upgrade|UndoOf.*|Alerts|StopAfterACrash)`),
 		of(2, `recipes/hapx\.TestLab(Stats.*|ForeignObjects.*|SecretsStayPrivate|RecipeFromAnotherModule|UnfitNodes.*)`),
 		of(2, `recipes/hapx\.TestLab(SettingsThatWere.*|ArbiterSettings.*|Removed.*|CorosyncSetting.*|LogInThe.*|UnopenableLog.*|MissingTool.*)`),
-		of(2, `internal/e2e/shipping\.TestLab(.*DropIn.*|FirstRelease.*|RotatedSecretFile|ShopDatabase|WithdrawnRelease)`),
+		of(2, `internal/e2e/shipping\.TestLab(.*DropIn.*|FirstRelease.*|RotatedSecretFile|ShopDatabase|UnfinishedHostsGoFirst|WithdrawnRelease)`),
 		// Each of these boots machines of its own.
 		of(1, `recipes/vm\.TestLab(GivenUserData|NeverBoots|RemoteHypervisor|HalfGone)|recipes/vm/qemu\.TestLabQemu(NeverBoots|Changed)`),
 		of(1, `(recipes/(busybox|recipestest/containertest)|internal/e2e/logins|runner/(checktest|internal/session/wire))\.TestLab[A-Z].*`),

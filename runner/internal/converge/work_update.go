@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
@@ -22,6 +23,7 @@ type Update struct {
 	Rank    int  // lower goes first
 
 	OfLaterStage bool `json:",omitempty"` // it is resumed without work, and a later stage has begun it
+	Unfinished   bool `json:",omitempty"` // see [program.Part.Unfinished]
 
 	host   *Host
 	part   *Part
@@ -36,7 +38,7 @@ func (p *Part) Update(ctx context.Context) *Update {
 		return nil
 	}
 	p.begin(ctx)
-	u := &Update{host: p.Host, part: p}
+	u := &Update{host: p.Host, part: p, Unfinished: p.steps.Unfinished != ""}
 	u.host.attempt(ctx, p.first(), func() error {
 		if err := u.probe(ctx); err != nil || !u.due() {
 			return err
@@ -288,6 +290,14 @@ func (u *Update) finish(ctx context.Context) {
 func (u *Update) Undrain(ctx context.Context) {
 	if u.Resumed && !u.Changes && len(u.waitingHandlers()) == 0 {
 		u.host.do(ctx, u.part.after)
+	}
+}
+
+// WarnIfUnfinished is for a host that the run holds back.
+func (u *Update) WarnIfUnfinished() {
+	h := u.host
+	if u.Unfinished {
+		h.events.WarnOf(h.Name, warning.LeftoverHandler.Labelf("%s: %s is still unfinished, so its service may be down; apply again", h.Name, u.part.steps.Unfinished))
 	}
 }
 

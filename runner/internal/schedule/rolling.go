@@ -28,7 +28,10 @@ func (st *stage) roll(ctx context.Context, seg segment, hosts []*converge.Host) 
 	for _, batch := range st.splitUpdates(seg, serving, updates) {
 		st.stopIfDegraded(seg, hosts)
 		if st.stopped() {
-			st.each(converge.Forks, batch, func(h *converge.Host) { updates[h].Undrain(ctx) })
+			st.each(converge.Forks, batch, func(h *converge.Host) {
+				updates[h].Undrain(ctx)
+				updates[h].WarnIfUnfinished()
+			})
 			st.holdBack(ctx, seg, batch...)
 		} else {
 			st.each(converge.Forks, batch, func(h *converge.Host) { updates[h].Apply(ctx) })
@@ -47,9 +50,19 @@ func (st *stage) splitUpdates(seg segment, serving []*converge.Host, updates map
 	if seg.batches.Size(0, len(st.hosts)) >= len(st.hosts) {
 		return st.split(seg.batches, serving)
 	}
-	resumed := filter(serving, func(h *converge.Host) bool { return updates[h].Resumed })
-	others := filter(serving, func(h *converge.Host) bool { return !updates[h].Resumed })
-	return slices.Concat(st.split(seg.batches, resumed), st.split(seg.batches, others))
+	resumed := filter(serving, func(h *converge.Host) bool { return updates[h].Resumed && !updates[h].Unfinished })
+	unfinished := filter(serving, func(h *converge.Host) bool { return updates[h].Unfinished })
+	others := filter(serving, func(h *converge.Host) bool { return !updates[h].Resumed && !updates[h].Unfinished })
+	return slices.Concat(st.split(seg.batches, resumed), st.splitUnfinished(seg, unfinished), st.split(seg.batches, others))
+}
+
+// splitUnfinished keeps the hosts together if they fit into the last size. They may all have a bad release, and the
+// rollback of one would stop the run before the others.
+func (st *stage) splitUnfinished(seg segment, hosts []*converge.Host) [][]*converge.Host {
+	if len(hosts) > 0 && len(hosts) <= seg.batches.Size(len(st.hosts), len(st.hosts)) {
+		return [][]*converge.Host{hosts}
+	}
+	return st.split(seg.batches, hosts)
 }
 
 // rank returns the hosts that have something to do, those in service in the order of
