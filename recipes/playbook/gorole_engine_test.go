@@ -238,7 +238,7 @@ func TestRunOnceInALoopWithAnotherOrderOnEachHost(t *testing.T) {
 		for _, r := range []recipes.Recipe{onAll(role), l.play("\nroles: [app]")} {
 			names["a"] = []string{"ann", "bob"}
 			if c.mixes {
-				l.fails("sort the keys", r)
+				l.fails("the same items in the same order", r)
 				names["a"] = names["b"]
 			}
 			l.apply(r)

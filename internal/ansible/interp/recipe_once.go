@@ -97,7 +97,7 @@ func (c *call) warnOfTaskOrder(t *translator) {
 
 // withholdItem makes the result of a task, and the variables that it has set, fail when they are read.
 func (w *walker) withholdItem(t *project.Task, o *outcome) {
-	mixed := otherItem{t.Place.Errorf("the task runs once, but the hosts have the turns of its loop in different orders; sort the keys of the map")}
+	mixed := otherItem{t.Place.Errorf("the task runs once, but its host had another item of the loop at that point; give all hosts the same items in the same order, and sort the keys of a map")}
 	facts, _ := o.result.Get("ansible_facts")
 	if set, ok := facts.(*jinja.Dict); ok {
 		for key := range set.All {
