@@ -27,6 +27,7 @@ type hostProgress struct {
 	ahead           []plan.Task // in the plan, after the last task that has run
 	stoppedAt       []plan.Task // in the plan, and failed
 	skipped         []plan.Task // in the plan; they also stay in ahead, until a later task runs
+	begun           []plan.Task // in the plan; each stands for tasks that it cannot list, of which some have run
 	changed, failed []string    // titles
 }
 
@@ -78,9 +79,41 @@ func (h *hostProgress) index(e report.Event) int {
 	})
 }
 
+// standsFor reports whether a task of the plan waited in the place of an event's task, as for a function of After or
+// an include. A rolling update does not count, since its first steps come before tasks that the plan lists earlier.
+func standsFor(t plan.Task, e report.Event) bool {
+	below := strings.HasPrefix(e.ID, t.ID+".")
+	return below && t.Stage == e.Stage && t.Result == report.Waiting && !strings.HasPrefix(t.Task, "turn at ")
+}
+
+func has(tasks []plan.Task, t plan.Task) bool {
+	return slices.ContainsFunc(tasks, func(other plan.Task) bool {
+		return other.Stage == t.Stage && other.ID == t.ID && other.Task == t.Task
+	})
+}
+
 func (h *hostProgress) noteSkipped(e report.Event) {
-	if i := h.index(e); i >= 0 {
+	i := h.index(e)
+	if i < 0 {
+		i = slices.IndexFunc(h.ahead, func(t plan.Task) bool { return standsFor(t, e) && !has(h.skipped, t) })
+	}
+	if i >= 0 {
 		h.skipped = append(h.skipped, h.ahead[i])
+	}
+}
+
+// noteUnlisted takes the event of a task that the plan does not list.
+func (h *hostProgress) noteUnlisted(e report.Event) {
+	i := slices.IndexFunc(h.ahead, func(t plan.Task) bool { return standsFor(t, e) })
+	if i >= 0 && !has(h.begun, h.ahead[i]) {
+		h.begun = append(h.begun, h.ahead[i])
+	}
+	switch {
+	case h.failed != nil: // see [hostProgress.note]
+	case i >= 0:
+		h.ahead = h.ahead[i:]
+	case len(h.ahead) > 0 && has(h.begun, h.ahead[0]): // the run has got past its tasks
+		h.ahead = h.ahead[1:]
 	}
 }
 
@@ -101,6 +134,7 @@ func (h *hostProgress) note(e report.Event, title string) {
 	}
 	switch {
 	case i < 0:
+		h.noteUnlisted(e)
 	case h.failed != nil: // it runs despite the failure, as under "always", so those before it are still to do
 		h.ahead = slices.Delete(h.ahead, i, i+1)
 	default:
@@ -200,7 +234,7 @@ func (h *hostProgress) describe(beyond bool) (text string) {
 		title := report.Event{Task: t.Task}.Title()
 		switch {
 		case t.Result == report.OK, slices.Contains(h.failed, title):
-		case t.ID == program.RestOfPlay && beyond:
+		case t.ID == program.RestOfPlay && beyond, has(h.begun, t):
 			unlisted = append(unlisted, title)
 		default:
 			left = append(left, title)
