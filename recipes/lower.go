@@ -137,7 +137,7 @@ func (l *lowering) step(w Work) *program.Step {
 	s := &program.Step{
 		ID: l.nextID(), Title: w.Task.String(), Notify: markers(w.Notify), Final: l.stage.final,
 		Timeout: w.Limits.Timeout, Attempts: w.Limits.Tries, Delay: w.Limits.Pause, Caller: w.caller,
-		Repeat: w.repeat, RepeatsWork: w.repeatRule(), NoteProbe: l.host.probeKeeper(w),
+		Repeat: w.repeat, RepeatsWork: w.repeatRule(), RepeatsScript: w.repeatsScript(), NoteProbe: l.host.probeKeeper(w),
 	}
 	if l.tags != nil {
 		l.tags[s] = w.tags

@@ -41,7 +41,7 @@ func (h *Host) warnOfDropped(i int, again program.Caller) {
 }
 
 // runsOnce reports whether a task has no state that could be verified again. For one that
-// only shows this on a host, see [program.Step.Repeat].
+// only shows this on a host, see [program.Step.RepeatsWork].
 func runsOnce(t tasks.Task) bool {
 	t = undelegated(t)
 	switch t.(type) {
@@ -53,18 +53,36 @@ func runsOnce(t tasks.Task) bool {
 
 // repeatRule implements [program.Step.RepeatsWork].
 func (w Work) repeatRule() program.RepeatRule {
-	if !w.repeat {
-		return program.WheneverDue
-	}
-	e, _ := effect.Of(undelegated(w.Task), "")
 	_, isDelegated := w.Task.(Delegated)
 	switch {
-	case !alters(e, effect.Anything):
+	case !w.repeat || isUnverifiedState(undelegated(w.Task)):
 		return program.WheneverDue
 	case isDelegated:
 		return program.NeverHere
 	}
 	return program.IfNotYetRun
+}
+
+// repeatsScript implements [program.Step.RepeatsScript].
+func (w Work) repeatsScript() bool {
+	if !w.repeat {
+		return false
+	}
+	e, _ := effect.Of(undelegated(w.Task), "")
+	return alters(e, effect.Anything)
+}
+
+// isUnverifiedState reports whether a change with [tasks.Change.Always] is how the task reaches its state, as for a
+// download. Other tasks have one only if they never settle, as an edit that matches its own result does.
+func isUnverifiedState(t tasks.Task) bool {
+	sampler, ok := t.(tasks.Sampler)
+	e, complete := effect.Of(t, "")
+	if !ok || !complete || alters(e, effect.Anything) || !settledPlan(t).Empty() {
+		return false
+	}
+	before, _ := sampler.Sample()
+	c, _ := t.Plan(before)                    // the run reports an error that is real
+	return c.Always || alters(e, effect.Unit) // the sample of a stopped service has no work
 }
 
 func undelegated(t tasks.Task) tasks.Task {

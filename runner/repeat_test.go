@@ -1,6 +1,7 @@
 package runner_test
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
@@ -18,13 +19,17 @@ type undeclared struct{ tasks.Task }
 func TestDoRepeatsAStateButNoScript(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")
-	l.succeeds(false, everywhere(func(h *recipes.Host) {
+	rec, _ := l.succeeds(false, everywhere(func(h *recipes.Host) {
 		all := []tasks.Task{l.word("a", "service", "running"), l.appending("a", "one", "true"), undeclared{l.appending("a", "two", "true")}}
 		h.Do(all...)
 		h.Do(l.appending("a", "stop", sh.Cmd("rm", l.path("a", "service"))))
 		h.Do(all...)
 	}))
 	l.expectText(l.read("a", "log")+l.read("a", "service"), "one\ntwo\nstop\nrunning\n")
+	warnings := strings.Join(rec.warnings(), "")
+	if !strings.Contains(warnings, "command two is due at a later call") {
+		t.Errorf("warnings: %q", warnings)
+	}
 }
 
 // starting returns a script that starts the service of host a, unless that is running.
@@ -144,4 +149,106 @@ func TestScriptThatAnEarlierTaskMakesNeedlessRunsAtItsRepeat(t *testing.T) {
 		h.Do(file.Content{Path: service}, l.starting(), l.appending("a", "stop", sh.Cmd("rm", service)), l.starting())
 	}))
 	l.expectText(l.read("a", "log"), "stop\nstart\n")
+}
+
+func TestDoRunsAGuardedProgramAtMostOnce(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		running, removes bool
+		log, checked     string
+		warns            bool
+	}{
+		"due at first": {log: "start", checked: "planned ok waiting"},
+		"due later":    {running: true, removes: true, log: "start", checked: "ok planned waiting"},
+		"due twice":    {removes: true, log: "start", checked: "planned waiting waiting", warns: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			l := newLab(t, "a")
+			if c.running {
+				l.write("a", "service", "")
+			}
+			start := command.Exec{Shell: "/bin/sh", Line: string(l.starting().Script), Creates: l.path("a", "service")}
+			between := file.Absent{Path: l.path("a", "other")}
+			if c.removes {
+				between.Path = start.Creates
+			}
+			r := everywhere(func(h *recipes.Host) { h.Do(start, between, start) })
+			checked, _ := l.succeeds(true, r)
+			l.expectText(outcomes(checked), c.checked)
+
+			applied, _ := l.succeeds(false, r)
+			l.expectText(strings.TrimSpace(l.read("a", "log")), c.log)
+			warnings := strings.Join(applied.warnings(), "")
+			if strings.Contains(warnings, "does not run there") != c.warns {
+				t.Errorf("warnings: %q", warnings)
+			}
+		})
+	}
+}
+
+// outcomes returns the results of a run without the names of its tasks.
+func outcomes(rec *record) string {
+	return strings.Join(regexp.MustCompile(`\b(ok|planned|waiting|changed)\b`).FindAllString(rec.results(), -1), " ")
+}
+
+func TestDoMakesAnEditThatNeverSettlesAtMostOnce(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		first, checked, applied string
+		warns                   bool
+	}{
+		{first: "ab", checked: "planned planned ok", applied: "changed changed ok", warns: true},
+		{first: "b", checked: "ok planned planned", applied: "ok changed changed"},
+	} {
+		l := newLab(t, "a")
+		l.write("a", "text", c.first+"\n")
+		double := file.EditText{Path: l.path("a", "text"), Match: "a", With: "aa"}
+		r := everywhere(func(h *recipes.Host) {
+			h.Do(double, file.Content{Path: double.Path, Body: "a\n"}, double)
+		})
+		checked, _ := l.succeeds(true, r)
+		l.expectText(outcomes(checked), c.checked)
+
+		applied, _ := l.succeeds(false, r)
+		l.expectText(outcomes(applied), c.applied)
+		warnings := strings.Join(applied.warnings(), "")
+		if strings.Contains(warnings, "does not run there") != c.warns {
+			t.Errorf("from %s: warnings: %q", c.first, warnings)
+		}
+	}
+}
+
+// unverified is a state whose change is not verified, like that of service.Service.
+type unverified struct{ Path string }
+
+func (u unverified) String() string        { return "unverified" }
+func (u unverified) Probe() sh.Script      { return sh.Cmd("test", "-e", u.Path) + " || echo absent" }
+func (u unverified) Sample() (_, _ string) { return "absent\n", "" }
+func (u unverified) Effects(string) tasks.Effects {
+	return tasks.Effects{Reads: tasks.Path.Of(u.Path), Alters: tasks.Path.Of(u.Path)}
+}
+
+func (u unverified) Plan(got string) (tasks.Change, error) {
+	if got == "" {
+		return tasks.Change{}, nil
+	}
+	return tasks.Change{Always: true, Steps: []tasks.Step{{Op: tasks.Run, Field: "state", Want: "present", Do: sh.Cmd("touch", u.Path)}}}, nil
+}
+
+func TestDoRestoresAStateWhoseChangeIsNotVerified(t *testing.T) {
+	t.Parallel()
+	for removed, want := range map[string]string{"state": "changed changed changed", "other": "changed changed ok"} {
+		l := newLab(t, "a")
+		l.write("a", "other", "")
+		state := unverified{l.path("a", "state")}
+		r := everywhere(func(h *recipes.Host) { h.Do(state, file.Absent{Path: l.path("a", removed)}, state) })
+		checked, _ := l.succeeds(true, r)
+		if !strings.HasSuffix(outcomes(checked), "waiting") {
+			t.Errorf("without %s: the check reports %s", removed, checked.results())
+		}
+		applied, _ := l.succeeds(false, r)
+		l.expectText(outcomes(applied), want)
+		l.expectText(strings.Join(applied.warnings(), ""), "")
+	}
 }

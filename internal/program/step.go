@@ -54,11 +54,13 @@ type Step struct {
 	// same thing. The engine does not need it.
 	Repeatable bool
 
-	// Repeat means that the step verifies the state of an earlier one again. If its task turns out to be
-	// work that always runs, that is not done twice.
+	// Repeat means that the step verifies the state of an earlier one again.
 	Repeat bool
 
-	RepeatsWork RepeatRule // says when a step with Repeat may do its work
+	// RepeatsWork says when a step with Repeat may make a change that has [tasks.Change.Always].
+	// With RepeatsScript, it holds for any change.
+	RepeatsWork   RepeatRule
+	RepeatsScript bool
 
 	Marker *Marker // of a Handler
 	Covers []*Step // of the marker of a rolling update: the steps around the work
@@ -239,6 +241,6 @@ type RepeatRule uint8
 // The values of RepeatRule.
 const (
 	WheneverDue RepeatRule = iota // for a state
-	IfNotYetRun                   // for a script
-	NeverHere                     // for a script whose earlier steps the engine does not keep, as on a delegate or in a flow
+	IfNotYetRun                   // for work that may be due however often it has run
+	NeverHere                     // for such work whose earlier steps the engine does not keep, as on a delegate or in a flow
 )

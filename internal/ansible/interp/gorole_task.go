@@ -85,6 +85,7 @@ func (c *call) doTyped(limits *program.Step, t tasks.Task, next ...tasks.Task) (
 		s.Delay = limits.Delay
 		s.Quiet = limits.Quiet
 		s.Repeat = limits.Repeat
+		s.RepeatsScript = limits.RepeatsScript
 		if limits.RepeatsWork != program.WheneverDue {
 			s.RepeatsWork = program.NeverHere
 		}

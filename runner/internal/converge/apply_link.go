@@ -71,7 +71,7 @@ func (b *chainBuilder) replan(p *plan) (seen string, ok bool) {
 		return "", false
 	}
 	if seen != it.seen.Stdout {
-		*p = it.planFrom(seen)
+		*p = it.planFrom(seen).withoutSecondRun()
 	}
 	return seen, p.err == nil
 }

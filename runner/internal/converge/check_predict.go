@@ -91,7 +91,7 @@ func (p plan) predict() plan {
 	}
 	p, e, cause := p.revised()
 	model, _ := effect.ModelOf(e)
-	runsAnyway := p.err == nil && p.change.Always && model == nil && !it.step.Guarded && !p.onlyRestored()
+	runsAnyway := p.err == nil && p.change.Always && model == nil && !it.step.Guarded && !it.step.Repeat && !p.onlyRestored()
 	// Even a final error may go away if it is about a state that a planned change replaces.
 	errorMayGoAway := cause != "" && model != nil && fault.Is[*tasks.FinalError](p.err)
 	failsAnyway := p.err != nil && !p.fixable() && !errorMayGoAway
@@ -154,7 +154,7 @@ func (p plan) predictByModel(model effect.Model, view *forecast.View) (_ plan, c
 		return p, unknown.Cause
 	}
 	if err == nil && output != p.from {
-		p = p.item.planPredicted(output)
+		p = p.item.planPredicted(output).withoutSecondRun()
 	}
 	p.predicted = err == nil
 	return p, ""

@@ -123,7 +123,7 @@ func (c *flowChain) outdates(e program.Edit) bool {
 // expected returns the plan that a step will have once the chain has created its directory.
 func (c *flowChain) expected(p plan) plan {
 	if e, ok := p.edit(); ok && c.open && p.hasExpected() && c.edited.all[path.Dir(e.Path)] {
-		return p.item.planFrom(p.change.Expected)
+		return p.planExpected()
 	}
 	return p
 }

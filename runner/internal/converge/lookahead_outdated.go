@@ -41,7 +41,7 @@ func (d *driver) reuseOutdated(it *item) bool {
 	}
 	p := it.plan()
 	if p.hasExpected() { // an earlier task has probably created its directory
-		p = it.planFrom(p.change.Expected)
+		p = p.planExpected()
 	}
 	if p.from == "" || !p.chains() || p.change.Upload() != nil || len(p.change.Script()) > maxSpeculativeScript {
 		return false

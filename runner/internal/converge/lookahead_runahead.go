@@ -102,7 +102,7 @@ func (d *driver) planEdit(s *program.Step) plan {
 		p = it.planTask()
 	}
 	if p.hasExpected() {
-		p = it.planFrom(p.change.Expected)
+		p = p.planExpected()
 	}
 	return p
 }

@@ -59,6 +59,9 @@ func (it *item) planTask() plan {
 	return it.planFrom(it.seen.Stdout).withoutSecondRun()
 }
 
+// planExpected plans the task from what it expects its probe to print; see [plan.hasExpected].
+func (p plan) planExpected() plan { return p.item.planFrom(p.change.Expected).withoutSecondRun() }
+
 func (it *item) planFrom(output string) (p plan) {
 	if output == program.Satisfied && it.mayHaveStartedEarly() {
 		output = program.Pending
@@ -92,7 +95,7 @@ func (it *item) planFrom(output string) (p plan) {
 		p.err = &tasks.FinalError{Err: errors.New("rebooting a chroot would reboot the control node")}
 		return p
 	}
-	if it.host.fleet.cfg.DriftOnly && onlyRefreshes(p.change) || it.step.Repeat && p.change.Always {
+	if it.host.fleet.cfg.DriftOnly && onlyRefreshes(p.change) {
 		p.change = tasks.Change{Found: p.change.Found}
 	}
 	if p.change.Tentative == "" && it.changingSource != "" {

@@ -11,10 +11,12 @@ import (
 
 // withoutSecondRun keeps a step that repeats a script from running it twice, and from failing: the tasks between
 // the two may well have removed what only the script needed. A timeout still fails, as it ends the probes after it.
+// It treats any other work that always runs like a script.
 func (p plan) withoutSecondRun() plan {
 	it := p.item
 	rule := it.step.RepeatsWork
-	if rule == program.WheneverDue || p.inSync() || it.mayHaveRun || it.seen.TimedOut() {
+	limited := it.step.RepeatsScript || p.change.Always && !p.onlyRestored()
+	if rule == program.WheneverDue || !limited || p.inSync() || it.mayHaveRun || it.seen.TimedOut() {
 		return p
 	}
 	if rule == program.IfNotYetRun && p.err == nil && !it.hasBusyNamesake() {
