@@ -39,12 +39,22 @@ func (j *Job) verify(ctx context.Context, made plan.Plan, out report.Reporter) (
 		planning = program.WithPlan(ctx)
 	}
 	s, stale := against(planning, false)
-	if stale && made.Order == nil && j.hasRepeats() {
-		earlier := program.WithBuild(planning, func(b *program.Build) { b.NoRepeats = true })
-		once, _ := against(earlier, false)
-		if once.err == nil {
+	repeats := made.Order == nil && j.hasRepeats()
+	fewerHandlers := lacksHandlers(made) && slices.ContainsFunc(j.play.Stages, hasYAML)
+	if stale && (repeats || fewerHandlers) {
+		earlier := program.WithBuild(planning, func(b *program.Build) {
+			b.NoRepeats = repeats
+			b.FewerHandlers = fewerHandlers
+		})
+		then, _ := against(earlier, false)
+		if then.err == nil && repeats {
 			j.request.warn(errors.New(warning.UnreachedTask.Label("the recipe repeats a state or a check that the plan has only once; plan again to include the repetition")))
-			return earlier, once
+		}
+		if then.err == nil && fewerHandlers {
+			then.tasks = j.withHandlersInYAML(then.tasks)
+		}
+		if then.err == nil {
+			return earlier, then
 		}
 	}
 	if !stale || !made.Made.IsZero() {

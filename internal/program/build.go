@@ -38,6 +38,10 @@ type Build struct {
 	// NoRepeats makes Host.Do add a task only once, for the plans of releases that did so.
 	NoRepeats bool
 
+	// FewerHandlers is for the plans of releases whose check left out a handler in YAML unless it knew a task that notifies
+	// it, and ignored the notify of a task in YAML that it did not start.
+	FewerHandlers bool
+
 	// HostRecord may be nil. A command fills it in before the job runs.
 	HostRecord *hostrecord.Options
 

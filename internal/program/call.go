@@ -29,6 +29,8 @@ type Call struct {
 	Tags     [][]string
 	MoreTags bool
 
+	Notifies bool `digest:"-" definition:"-"` // it may notify handlers besides those of its step
+
 	// Handlers are those of its host and stage, in order. They are set when that is lowered.
 	Handlers []Declared
 

@@ -10,6 +10,9 @@ import (
 // DependsOnResult starts the reason of a task that waits for the result of another.
 const DependsOnResult = "it depends on the result of"
 
+// OnlyIfNotified precedes the reason why a handler waits, if nothing is known to notify it.
+const OnlyIfNotified = "runs only if notified;"
+
 // MayBeNotified reports whether the event is of a recipe's handler that nothing is known to notify,
 // but that work which the check cannot see yet may. It goes by the reason, since plans and the history
 // keep only its text.

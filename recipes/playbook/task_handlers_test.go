@@ -78,7 +78,7 @@ func TestFlushesRunHandlersOfBothKinds(t *testing.T) {
 		return nil
 	})
 	l.check(site)
-	l.expect(l.results(), "Gathering Facts=ok command change=planned check=planned handler restart=planned again=planned check=planned handler restart (flushed early)=planned say=planned handler restart=ok")
+	l.expect(l.results(), "Gathering Facts=ok command change=planned check=planned handler restart=planned again=planned check=planned handler restart (flushed early)=planned say=planned check=ok handler restart=ok")
 	l.apply(site)
 	l.expect(l.read("a/log"), "check restart 1 check restart 2")
 }

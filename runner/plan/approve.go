@@ -73,6 +73,9 @@ func openWork(tasks []Task) open {
 		o.opaque[t.Host] = o.opaque[t.Host] || t.Opaque || t.Provisional
 		o.settled[[2]string{t.Host, t.Stage}] = !o.opaque[t.Host]
 		switch {
+		case t.Result == report.OK && t.Provisional && isStepOfRecipe(t.ID): // in YAML, it may have another name or several items
+			o.steps[[3]string{t.Host, t.Stage, t.ID}] = true
+			o.waiting[[3]string{t.Host, t.Stage, t.ID}] = true
 		case t.Result == report.OK && t.Digest != "": // it has work that does not count, or a rescue that is not expected to run
 			o.steps[[3]string{t.Host, t.Stage, t.ID}] = true
 		case t.Result != report.Waiting && t.Result != report.Planned || t.ID == "":
@@ -85,6 +88,9 @@ func openWork(tasks []Task) open {
 	}
 	return o
 }
+
+// isStepOfRecipe reports whether an ID is that of a step which is below no other.
+func isStepOfRecipe(id string) bool { return id != "" && strings.Trim(id, "0123456789") == "" }
 
 func (o open) afterOpaque(t Task) bool {
 	conditional := strings.Contains(t.ID, ".") || !o.stages[t.Stage] // a recipe's own tasks are always listed

@@ -32,7 +32,7 @@ type Single struct {
 // Flow returns the task as the work of a recipe.
 func (s *Single) Flow() program.Flow {
 	return program.Flow{Name: s.Title, Sharing: s.frame.play, RoleMarkers: s.roleMarkers, Call: &program.Call{
-		Run: s.run, Frame: s.frame, Source: s, Tags: s.tags, MoreTags: s.includes,
+		Run: s.run, Frame: s.frame, Source: s, Tags: s.tags, MoreTags: s.includes, Notifies: s.notifies,
 	}}
 }
 

@@ -26,6 +26,7 @@ type Written struct {
 
 	tags        [][]string // see [program.Call.Tags]
 	includes    bool
+	notifies    bool  // it may have notify
 	loads       bool  // it may give the host variables from a file, which may be templates
 	stopsOthers bool  // it may have any_errors_fatal
 	once        error // says where it has run_once; may be nil
@@ -122,6 +123,7 @@ func (p *Play) inspect(w *Written) {
 		k := &found.scope.keywords
 		w.includes = w.includes || p.includes(t)
 		w.loads = w.loads || found.opaque || t.Module == "include_vars" || t.Module == "include_role"
+		w.notifies = w.notifies || found.opaque || len(k.Notify) > 0
 		w.stopsOthers = w.stopsOthers || found.opaque || k.AnyErrorsFatal != nil
 		w.refusal = cmp.Or(w.refusal, refusalInRecipe(t, found.scope))
 		if k.RunOnce != nil && !keyword.IsFalse([]value.Node{*k.RunOnce}) {

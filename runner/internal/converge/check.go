@@ -93,6 +93,9 @@ func (p plan) conclude(ctx context.Context, result report.Result) error {
 	if mayNotify {
 		it.host.markers.add(it)
 	}
+	if it.notifiesByName() { // it waits for its condition
+		it.host.markers.mayNotifyAll(it, dependsOn(it.step.Mention()))
+	}
 	return nil
 }
 

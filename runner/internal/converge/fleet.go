@@ -84,6 +84,8 @@ type Config struct {
 	// DriftOnly says that no run is held to this check, and none gets its consent from it.
 	DriftOnly bool
 
+	FewerHandlers bool // see [program.Build.FewerHandlers]
+
 	StrictCheck bool // no task counts as [report.Event.Harmless]
 
 	HostRecord *hostrecord.Options // complete; nil if no host keeps a record

@@ -30,6 +30,7 @@ type driver struct {
 	held   []held // the steps that the flow has not reported yet
 	clock  taskClock
 	result program.Result // of the whole flow
+	listed bool           // a task has been reported with a result that a saved plan keeps
 	acted  bool           // a step has changed the host, and so has recorded its handlers
 
 	// Written by the lookahead, and when the flow reaches a step that it has foreseen:

@@ -81,6 +81,9 @@ func (d *driver) run() error {
 	switch {
 	case d.Check():
 		it.predictCall(result, !known && err == nil)
+		if err == nil && !replayed {
+			return d.reportIdleHandler()
+		}
 	case err != nil: // the handlers stay pending, unless the change has had no effect
 		h.handlers.noteUncertain(it.notify)
 	case it.frames():
@@ -110,6 +113,17 @@ func (it *item) predictCall(result program.Result, unknown bool) {
 			it.host.markPending()
 		}
 	}
+}
+
+// reportIdleHandler reports, in a check, a handler in YAML that has nothing to do, if that is provisional. A saved
+// plan only allows the handlers that it lists.
+func (d *driver) reportIdleHandler() error {
+	h := d.host
+	m := d.flow.placeMarker()
+	if m == nil || d.listed || h.fleet.cfg.FewerHandlers || h.forecasts.uncertainty(h.forecast()) == "" {
+		return nil
+	}
+	return d.Report(program.Verdict{ID: d.flow.step.ID, Title: m.Name, Handler: true})
 }
 
 // later implements [program.Surroundings.Later].

@@ -87,7 +87,8 @@ func (d *driver) Report(v program.Verdict) error {
 	}
 	r := taskReport{driver: d, verdict: v}
 	events := r.events()
-	if v.Kept && v.Waits == nil {
+	resultIsUsed := v.Kept || len(d.flow.notify) > 0
+	if resultIsUsed && v.Waits == nil {
 		h.forecasts.relyOn(d.heldProvisionalCause())
 	}
 	d.held = nil
@@ -216,7 +217,7 @@ func (r taskReport) applyVerdict(last *report.Event) {
 			last.Digest = v.Source
 		}
 		last.Result = report.Waiting
-		last.Err = v.Waits
+		last.Err = d.flow.withCondition(v.Waits)
 		last.ID = v.ID
 		d.flow.unknown = true
 		if v.Bridged != nil {
@@ -276,6 +277,7 @@ func (r taskReport) emit(events []report.Event) {
 			hide(&e)
 		}
 		h.handlers.labelLeftover(&e, v.Leftover)
+		d.listed = d.listed || e.Result != report.Skipped
 		d.result.Changed = d.result.Changed || e.Result == report.Changed || e.Result == report.Planned
 
 		// The steps are one task, which is not also ok if it fails or waits.

@@ -75,11 +75,16 @@ func (h *Host) matchAllMarkers() (changed bool) {
 	if len(h.handlers.unclaimed) == 0 {
 		return false
 	}
+	return h.matchMarkers(h.itemsAndFlows()...)
+}
+
+// itemsAndFlows returns the host's items and its flows, which are not listed. Some items come twice.
+func (h *Host) itemsAndFlows() []*item {
 	items := slices.Clone(h.items)
-	for _, p := range h.parts { // for the flows, which are not listed
+	for _, p := range h.parts {
 		items = append(items, descendants(p.work)...)
 	}
-	return h.matchMarkers(items...)
+	return items
 }
 
 // markersToWrite returns the markers that the item's change writes.

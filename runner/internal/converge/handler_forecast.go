@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 )
 
 // markerForecast says what the planned changes of a host mean for its handlers and conditions. It
@@ -63,15 +64,25 @@ func (f *markerForecast) mayRun(it *item, why error) {
 	switch {
 	case it.marker() != nil && f.maybe[it.marker().Name] == why:
 		delete(f.maybe, it.marker().Name)
-	case it.step.Kind == program.After:
+	case it.step.Kind == program.After, it.notifiesByName():
 		f.mayNotifyAll(it, why)
 	}
 }
 
-// mayNotifyAll accounts for a branch whose work is not known.
-func (f *markerForecast) mayNotifyAll(branch *item, why error) {
-	for _, it := range branch.host.items {
-		if m := it.marker(); m != nil && it.stage == branch.stage && !m.IsCondition() && !m.IsUpdate() {
+// notifiesByName reports whether the item is a task in YAML that only tells which handlers it notifies once it runs.
+func (it *item) notifiesByName() bool {
+	return it.call() != nil && it.call().Notifies && !it.host.fleet.cfg.FewerHandlers
+}
+
+// mayNotifyAll accounts for a branch or a task in YAML whose work is not known.
+func (f *markerForecast) mayNotifyAll(unknown *item, why error) {
+	h := unknown.host
+	items := h.items
+	if h.hasFlow() && !h.fleet.cfg.FewerHandlers {
+		items = h.itemsAndFlows()
+	}
+	for _, it := range items {
+		if m := it.placeMarker(); m != nil && it.stage == unknown.stage && !m.IsCondition() && !m.IsUpdate() {
 			set(&f.maybe, m.Name, cmp.Or(f.maybe[m.Name], why))
 		}
 	}
@@ -96,6 +107,20 @@ func (f *markerForecast) whyMayRun(it *item) error {
 		return f.maybe[m.Name]
 	}
 	return nil
+}
+
+// withCondition says of a handler in YAML that it need not run at all, if that is why it waits. The output adds
+// those words for one in Go, but cannot tell this one from a playbook's.
+func (it *item) withCondition(why error) error {
+	m := it.placeMarker()
+	if m == nil {
+		return why
+	}
+	maybe := it.host.markers.maybe[m.Name]
+	if maybe == nil || maybe.Error() != why.Error() {
+		return why
+	}
+	return waitError{why: reporttext.OnlyIfNotified, step: why.Error()}
 }
 
 // due reports whether the task's condition will be met. Until its marker is observed, it

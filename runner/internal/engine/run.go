@@ -67,7 +67,7 @@ func (e Engine) start(ctx context.Context) *run {
 		TaskTimeout: e.TaskTimeout, FactTimeout: e.FactTimeout, Limit: e.Limit, LimitText: e.LimitText, Approve: e.Approve, NoLookahead: e.NoLookahead,
 		Planned: e.Planned, Consent: e.Consent, Moved: e.Moved, Delegated: e.Delegated, Defined: e.Defined,
 		DriftOnly: e.DriftOnly, StrictCheck: e.StrictCheck, Premises: premises, Peers: peers, HostRecord: e.HostRecord,
-		Lockout: r.protection(), Book: e.book(),
+		Lockout: r.protection(), Book: e.book(), FewerHandlers: program.BuildOf(ctx).FewerHandlers,
 		LoginOf: func(h inventory.Host) hostrecord.Login { return r.sessions.LoginOf(ctx, h) },
 	})
 	r.scheduler = &schedule.Scheduler{Fleet: r.fleet, Serial: e.Serial, MaxFail: e.MaxFail, LockWait: e.LockWait}

@@ -35,7 +35,7 @@ func (p *possibleHandlers) add(e report.Event) (repeats bool) {
 // withCondition says of a handler that may be notified that it need not run at all.
 func withCondition(e report.Event) report.Event {
 	if reporttext.MayBeNotified(e) {
-		e.Err = fmt.Errorf("runs only if notified; %s", reporttext.Cause(e))
+		e.Err = fmt.Errorf("%s %s", reporttext.OnlyIfNotified, reporttext.Cause(e))
 	}
 	return e
 }
