@@ -22,6 +22,23 @@ func (r patient) WithDefaults() patient {
 	return r
 }
 
+// cautious has the usual defaults, whatever the token is.
+type cautious struct{ hapx.Recipe }
+
+func (r cautious) WithDefaults() cautious {
+	r.Device.Timeout = cmp.Or(r.Device.Timeout, 3*time.Second)
+	r.Device.SyncTimeout = cmp.Or(r.Device.SyncTimeout, 5*time.Second)
+	r.Recipe = r.Recipe.WithDefaults()
+	return r
+}
+
+// wrapped reads the defaults in its own Build.
+type wrapped struct{ hapx.Recipe }
+
+func (r wrapped) WithDefaults() wrapped { return wrapped{r.Recipe.WithDefaults()} }
+
+func (r wrapped) Build(p *recipes.Play) error { return cmp.Or(r.Device.Validate(), r.Recipe.Build(p)) }
+
 // ownDevice does not apply the defaults of its settings in Build.
 type ownDevice struct {
 	hapx.Recipe
@@ -51,11 +68,17 @@ func TestDeviceTimeoutsOfABoundRecipe(t *testing.T) {
 		{hapx.Recipe{}, "device: {timeout: 6s}", "6000 8000"},
 		{hapx.Recipe{}, "corosync: {token: 9s}, device: {sync_timeout: 5s}", "5000 5000"},
 		{patient{}, "corosync: {token: 9s}", "20000 22000"},
-		{patient{}, "device: {timeout: 30s}", "30000 32000"},
+		{cautious{}, "corosync: {token: 9s}", "3000 5000"},
+		{wrapped{}, "", "3000 5000"},
+		{wrapped{}, "corosync: {token: 9s}", "3000 5000, with a warning"},
 		{ownDevice{}, "corosync: {token: 9s}", "4000 6000"},
 	} {
 		inv := recipestest.Inventory(t, strings.Replace(hosts, "PARAMETERS", test.parameters, 1))
-		got := deviceTimeouts(recipestest.Build(t, inv, recipes.Bind("hapx", test.recipe)))
+		play := recipestest.Build(t, inv, recipes.Bind("hapx", test.recipe))
+		got := deviceTimeouts(play)
+		if strings.Contains(strings.Join(play.Warnings, ""), "Device.Timeout") {
+			got += ", with a warning"
+		}
 		if got != test.want {
 			t.Errorf("%T with %s: %s, want %s", test.recipe, test.parameters, got, test.want)
 		}

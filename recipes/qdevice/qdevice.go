@@ -29,12 +29,12 @@ type Settings struct {
 	// Timeout is the device's heartbeat timeout, in whole milliseconds; default: the
 	// token timeout. With corosync's own 10s, an isolated node would not notice before
 	// its peer takes over.
-	Timeout time.Duration `hrun:"derived"`
+	Timeout time.Duration `hrun:"follows"`
 
 	// SyncTimeout is how long corosync waits for the device's vote after a membership
 	// change, in whole milliseconds; default: Timeout plus 2s. With corosync's
 	// own 30s, the peer would have to wait for the arbiter to notice.
-	SyncTimeout time.Duration `hrun:"derived"`
+	SyncTimeout time.Duration `hrun:"follows"`
 }
 
 // The limits of both timeouts; see corosync-qdevice(8).

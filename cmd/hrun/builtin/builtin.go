@@ -6,7 +6,6 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/cli"
 	"github.com/hrun-dev/hrun/internal/program/binding"
-	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/busybox"
 	"github.com/hrun-dev/hrun/recipes/hapx"
 	hapxfailover "github.com/hrun-dev/hrun/recipes/hapx/failover"
@@ -22,27 +21,26 @@ import (
 
 // Recipes returns the built-in recipes in display order.
 func Recipes() []cli.Recipe {
-	return []cli.Recipe{
-		entry("hapx", "HAProxy on two or more nodes, with a VIP managed by Pacemaker", hapx.Recipe{}),
-		entry("hapx/verify", "check the health of a hapx cluster (read-only)", verify.Recipe{}),
-		entry("hapx/failover", "test failover of a hapx cluster and measure the downtime", hapxfailover.Recipe{}),
-		entry("hapx/upgrade", "rolling package upgrade of a hapx cluster", upgrade.Recipe{}),
-		entry("hapx/retire", "stop a hapx cluster and remove it from its nodes", hapxretire.Recipe{}),
-		entry("busybox", "a lab bastion with DNS, DHCP and SSH access to the machines", busybox.Recipe{}),
-		entry("busybox/down", "remove the routes that busybox added to the control node", busybox.Down{}),
-		entry("vm", "create machines with systemd-nspawn, QEMU or VirtualBox", vm.Recipe{}),
-		entry("vm/down", "destroy the machines created by vm, including their data", vm.Down{}),
-		entry("vrrp", "HAProxy on two or more nodes, with a VIP managed by keepalived", vrrp.Recipe{}),
-		entry("vrrp/verify", "check the health of a vrrp cluster (read-only)", vrrpverify.Recipe{}),
-		entry("vrrp/failover", "test failover of a vrrp cluster and measure the downtime", vrrpfailover.Recipe{}),
-		entry("vrrp/retire", "stop a vrrp cluster and remove it from its nodes", vrrpretire.Recipe{}),
-	}
-}
+	timed := binding.Defaults(hapx.Recipe{}) // without the limits that Build derives from the inventory
 
-// entry registers a recipe with the defaults that [recipes.Bind] would give it.
-func entry[R recipes.Recipe](name, doc string, zero R) cli.Recipe {
-	r := cli.Of(name, doc, binding.Defaults(zero))
-	parent, _, _ := strings.Cut(name, "/")
-	r.DefaultTexts = defaultTexts(parent)
-	return r
+	all := []cli.Recipe{
+		cli.Of("hapx", "HAProxy on two or more nodes, with a VIP managed by Pacemaker", hapx.Recipe{}.WithDefaults()),
+		cli.Of("hapx/verify", "check the health of a hapx cluster (read-only)", verify.Recipe{}.WithDefaults()),
+		cli.Of("hapx/failover", "test failover of a hapx cluster and measure the downtime", hapxfailover.Recipe{Recipe: timed}),
+		cli.Of("hapx/upgrade", "rolling package upgrade of a hapx cluster", upgrade.Recipe{Recipe: timed}),
+		cli.Of("hapx/retire", "stop a hapx cluster and remove it from its nodes", hapxretire.Recipe{}.WithDefaults()),
+		cli.Of("busybox", "a lab bastion with DNS, DHCP and SSH access to the machines", busybox.Recipe{}.WithDefaults()),
+		cli.Of("busybox/down", "remove the routes that busybox added to the control node", busybox.Down{}.WithDefaults()),
+		cli.Of("vm", "create machines with systemd-nspawn, QEMU or VirtualBox", vm.Recipe{}.WithDefaults()),
+		cli.Of("vm/down", "destroy the machines created by vm, including their data", vm.Down{}.WithDefaults()),
+		cli.Of("vrrp", "HAProxy on two or more nodes, with a VIP managed by keepalived", vrrp.Recipe{}.WithDefaults()),
+		cli.Of("vrrp/verify", "check the health of a vrrp cluster (read-only)", vrrpverify.Recipe{}.WithDefaults()),
+		cli.Of("vrrp/failover", "test failover of a vrrp cluster and measure the downtime", vrrpfailover.Recipe{}.WithDefaults()),
+		cli.Of("vrrp/retire", "stop a vrrp cluster and remove it from its nodes", vrrpretire.Recipe{}.WithDefaults()),
+	}
+	for i, r := range all {
+		parent, _, _ := strings.Cut(r.Name, "/")
+		all[i].DefaultTexts = defaultTexts(parent)
+	}
+	return all
 }

@@ -128,7 +128,7 @@ func work(inv *inventory.Inventory, r recipes.Recipe) (lines []string) {
 }
 
 // The command and Bind apply the defaults before the inventory, so one that is derived from
-// another parameter needs the tag `hrun:"derived"`.
+// another parameter needs the tag `hrun:"follows"`.
 func TestEveryWayOfBindingGivesTheSameRecipe(t *testing.T) {
 	base := recipestest.Inventory(t, lab)
 	for _, entry := range builtin.Recipes() {

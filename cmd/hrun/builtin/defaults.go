@@ -19,8 +19,6 @@ func defaultTexts(recipe string) map[string]string {
 			"group":                "vrrp, or the instance's name",
 			"port":                 "6443, or without a main frontend, that of the first one on the VIP",
 			"kubeadm.group":        "same as group",
-			"failover.standby":     "5s",
-			"failover.crash":       "12s",
 			"proxy.bind":           "all addresses, on vrrp.port",
 			"proxy.nameservers":    "none",
 			"proxy.no_resolvers":   "true without nameservers",

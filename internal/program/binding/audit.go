@@ -39,7 +39,7 @@ func (a *Audit) Finish(name string, recipe any) (warnings []string, err error) {
 	}
 	t := copyOf(recipe).Type()
 	names := variableNames(name, recipe, t)
-	unbound := a.unbound(names, t, given)
+	unbound := a.unbound(names, recipe, given)
 	advice := bindAdvice(slices.Concat(unbound, names)[0])
 	for _, variable := range unbound {
 		warnings = append(warnings, unboundWarning(variable, name, advice))
@@ -121,9 +121,9 @@ func usualNames(t reflect.Type) []string {
 	return []string{ofType, path.Base(t.PkgPath())}
 }
 
-// unbound returns the variables that nothing has read for a recipe of type t, and that have one of
+// unbound returns the variables that nothing has read for a recipe, and that have one of
 // the names or else consist of its parameters.
-func (a *Audit) unbound(names []string, t reflect.Type, parameters []decode.Parameter) (found []string) {
+func (a *Audit) unbound(names []string, recipe any, parameters []decode.Parameter) (found []string) {
 	if slices.ContainsFunc(names, a.ledger.Has) {
 		return nil
 	}
@@ -133,7 +133,7 @@ func (a *Audit) unbound(names []string, t reflect.Type, parameters []decode.Para
 			isFirst := !seen[name]
 			seen[name] = true
 			// Unused leaves out what a program has set.
-			if (v.Source == "" || isFirst && a.isReadForOthers(name, names, t)) && !a.ledger.Has(name) {
+			if (v.Source == "" || isFirst && a.onlySeemsUsed(name, names, recipe)) && !a.ledger.Has(name) {
 				unused[name] = v
 			}
 		}
@@ -149,13 +149,15 @@ func (a *Audit) unbound(names []string, t reflect.Type, parameters []decode.Para
 	return found
 }
 
-// isReadForOthers reports whether a variable may be meant for a recipe of type t, even though hrun has read it.
-func (a *Audit) isReadForOthers(variable string, names []string, t reflect.Type) bool {
-	bound := a.ledger.Bound(variable)
-	if !slices.Contains(names, variable) {
-		return slices.Contains(bound, t)
+// onlySeemsUsed reports whether hrun has read a variable without giving it to the recipe: for another run, or for
+// a cluster's search for conflicts.
+func (a *Audit) onlySeemsUsed(variable string, names []string, recipe any) bool {
+	t := copyOf(recipe).Type()
+	isCluster := isBuiltIn(t) && t.Implements(reflect.TypeFor[Cluster]())
+	if isCluster && slices.Contains(names, variable) {
+		return lacksParameters(a.inv, variable, recipe)
 	}
-	return len(bound) > 0 || isBuiltIn(t) && t.Implements(reflect.TypeFor[Cluster]())
+	return slices.Contains(a.ledger.Bound(variable), t)
 }
 
 // WarnOfMisspelled reports a variable that looks like a misspelling of the recipe's type or package name. It only

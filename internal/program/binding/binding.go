@@ -29,9 +29,13 @@ func Bind[R any](inv *inventory.Inventory, variable string, recipe R, warn func(
 func Override[R any](inv *inventory.Inventory, variable string, defaults R, warn func(string)) (R, error) {
 	made := defaults
 	var into any = &made
-	if reflect.TypeFor[R]().Kind() == reflect.Pointer && isSet(inv, variable) { // otherwise the program keeps its own pointer
-		made = like(defaults, copyOf(defaults))
-		into = made
+	if any(defaults) != nil && isSet(inv, variable) { // otherwise the program keeps its own pointer
+		copied := copyOf(defaults)
+		clearFollowers(copied)
+		made = like(defaults, copied)
+		if reflect.TypeFor[R]().Kind() == reflect.Pointer {
+			into = made
+		}
 	}
 	err := inv.Parameters(variable, into)
 	if err == nil && any(made) != nil {
@@ -53,7 +57,12 @@ func Defaults[R any](recipe R) R {
 	made := copyOf(recipe)
 	if hasDefaults(made.Type()) {
 		made.Set(withDefaults(made))
-		clearDerived(made)
+		for _, p := range decode.Parameters(made, nil) {
+			if p.Derived && p.Value.CanSet() {
+				p.Value.SetZero()
+			}
+		}
+		clearFollowers(made)
 		overlay(made, copyOf(recipe)) // the method may ignore its receiver
 	}
 	return like(recipe, made)
@@ -61,44 +70,6 @@ func Defaults[R any](recipe R) R {
 
 func withDefaults(v reflect.Value) reflect.Value {
 	return v.Addr().MethodByName("WithDefaults").Call(nil)[0]
-}
-
-// clearDerived removes the defaults that the built-in recipes within a value have derived, so that
-// Build derives them from the inventory's values. It keeps a default that an enclosing recipe has chosen.
-func clearDerived(v reflect.Value) {
-	if !decode.IsGroup(v.Type()) {
-		return
-	}
-	_, isRecipe := v.Type().MethodByName("Build")
-	if !isRecipe || !isBuiltIn(v.Type()) || !hasDefaults(v.Type()) {
-		for _, field := range v.Fields() {
-			clearDerived(settable(field))
-		}
-		return
-	}
-	for _, index := range derivedIndexes(v.Type(), nil) {
-		field := v.FieldByIndex(index)
-		had := reflect.ValueOf(field.Interface())
-		field.SetZero()
-		if !withDefaults(v).FieldByIndex(index).Equal(had) {
-			field.Set(had)
-		}
-	}
-}
-
-// derivedIndexes locates the derived fields of a struct. [decode.Parameters] is too slow for that,
-// since the command needs them whenever it starts.
-func derivedIndexes(t reflect.Type, outer []int) (all [][]int) {
-	for f := range t.Fields() {
-		index := slices.Concat(outer, f.Index)
-		switch {
-		case decode.IsDerived(f):
-			all = append(all, index)
-		case f.IsExported() && decode.IsGroup(f.Type):
-			all = append(all, derivedIndexes(f.Type, index)...)
-		}
-	}
-	return all
 }
 
 func hasDefaults(t reflect.Type) bool {

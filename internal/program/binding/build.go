@@ -17,7 +17,8 @@ func ledgerOfBuild(ctx context.Context, inv *inventory.Inventory) *decode.Ledger
 	return program.PerBuild(ctx, lasting, cmp.Or(lasting, &decode.Ledger{}).Inner)
 }
 
-// ForBuild returns the inventory from which a build binds a recipe to a variable.
+// ForBuild returns the inventory from which a build binds a recipe to a variable. It also notes that for later
+// builds; see [decode.Ledger.Bound].
 func ForBuild(ctx context.Context, inv *inventory.Inventory, variable string, recipe any) *inventory.Inventory {
 	ledger := ledgerOfBuild(ctx, inv)
 	ledger.NoteBound(variable, copyOf(recipe).Type())

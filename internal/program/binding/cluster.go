@@ -4,6 +4,7 @@ import (
 	"context"
 	"reflect"
 
+	"github.com/hrun-dev/hrun/internal/value/decode"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -15,7 +16,7 @@ type Cluster interface{ Variable() string }
 // calls it, since an [Audit] does not see a recipe that another one includes.
 func WarnOfUnbound(ctx context.Context, inv *inventory.Inventory, name string, r Cluster, warn func(string)) {
 	ledger, variable, t := ledgerOfBuild(ctx, inv), r.Variable(), reflect.TypeOf(r)
-	if ledger.Has(variable) || !isSet(inv, variable) {
+	if ledger.Has(variable) || !lacksParameters(inv, variable, r) {
 		return
 	}
 	for decoded := range ledger.Types() {
@@ -26,6 +27,34 @@ func WarnOfUnbound(ctx context.Context, inv *inventory.Inventory, name string, r
 	warn(unboundWarning(variable, name, bindAdvice(variable)))
 	ledger.NoteReported(variable) // so that the audit does not repeat the warning
 }
+
+// lacksParameters reports whether a variable sets a field for which a recipe has only a zero or its default.
+// A program may also have got the values in another way, as from an earlier copy of the inventory.
+func lacksParameters(inv *inventory.Inventory, variable string, recipe any) bool {
+	if !isSet(inv, variable) {
+		return false
+	}
+	given := copyOf(recipe)
+	set, defaults := reflect.New(given.Type()).Elem(), reflect.New(given.Type()).Elem()
+	view := *inv
+	decode.SetLedger(&view, &decode.Ledger{})
+	_ = view.Parameters(variable, set.Addr().Interface()) // the recipe may have other parameters than the variable
+	return lacks(given, set, copyOf(Defaults(defaults.Interface())))
+}
+
+func lacks(given, set, defaults reflect.Value) bool {
+	if !decode.IsGroup(given.Type()) {
+		return !set.IsZero() && !equal(given, set) && (given.IsZero() || equal(given, defaults))
+	}
+	for i := range given.NumField() {
+		if lacks(settable(given.Field(i)), settable(set.Field(i)), settable(defaults.Field(i))) {
+			return true
+		}
+	}
+	return false
+}
+
+func equal(a, b reflect.Value) bool { return reflect.DeepEqual(a.Interface(), b.Interface()) }
 
 // holds reports whether a value of one type can contain a value of another.
 func holds(outer, inner reflect.Type, seen map[reflect.Type]bool) bool {

@@ -131,7 +131,7 @@ type Parameter struct {
 	Name     string // a path such as "servers[0].port"
 	Value    reflect.Value
 	Required bool
-	Derived  bool // see [IsDerived]
+	Derived  bool // it has the tag `hrun:"derived"`: the recipe's Build fits its default to the inventory
 
 	Of  reflect.Type // its struct
 	Key string       // its name there
@@ -159,7 +159,7 @@ func Parameters(v reflect.Value, skipped map[reflect.Type]bool) (all []Parameter
 			for f, inner := range v.Fields() {
 				key, named := FieldName(f)
 				if named && !skipped[f.Type] {
-					all = append(all, Parameter{join(name, key), inner, IsRequired(f), IsDerived(f), v.Type(), key})
+					all = append(all, Parameter{join(name, key), inner, IsRequired(f), hasOption(f, "derived"), v.Type(), key})
 					visit(inner, join(name, key))
 				} else if f.IsExported() && f.Anonymous && yamlName(f) == "" {
 					visit(inner, name)
@@ -171,9 +171,8 @@ func Parameters(v reflect.Value, skipped map[reflect.Type]bool) (all []Parameter
 	return all
 }
 
-// IsDerived reports whether a field has the tag `hrun:"derived"`: the recipe's Build fits its default
-// to the inventory or to other parameters.
-func IsDerived(f reflect.StructField) bool { return hasOption(f, "derived") }
+// Follows reports whether a field has the tag `hrun:"follows"`: its default depends on another parameter.
+func Follows(f reflect.StructField) bool { return hasOption(f, "follows") }
 
 // IsGroup reports whether a type is a struct that is decoded field by field.
 func IsGroup(t reflect.Type) bool {

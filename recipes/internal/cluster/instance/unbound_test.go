@@ -44,6 +44,7 @@ func TestClusterWithoutItsParametersWarns(t *testing.T) {
 		"in a bound recipe":   {nil, recipes.Bind("other", including{vrrp.Recipe{}}), "vrrp"},
 		"after a bound run":   {bound, including{hapx.Recipe{}}, "hapx"},
 		"after another's run": {recipes.Bind("vrrp", vrrp.Recipe{}), verify.Recipe{}, "hapx"},
+		"only its defaults":   {nil, hapx.Recipe{}.WithDefaults(), "hapx"},
 		"bound":               {nil, bound, ""},
 		"bound and included":  {nil, including{bound}, ""},
 		"another variable":    {nil, recipes.Bind("staging", hapx.Recipe{}), ""},
@@ -75,7 +76,8 @@ func TestClusterThatTheProgramHasDecoded(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, recipe := range []recipes.Recipe{r, including{r}, verify.Recipe{Recipe: r}} {
-		warnings := strings.Join(recipestest.Build(t, inv, recipe).Warnings, "\n")
+		reloaded := recipestest.Inventory(t, twoClusters)
+		warnings := strings.Join(append(recipestest.Build(t, inv, recipe).Warnings, recipestest.Build(t, reloaded, recipe).Warnings...), "\n")
 		if strings.Contains(warnings, "the inventory sets") {
 			t.Errorf("%T: %s", recipe, warnings)
 		}
