@@ -55,7 +55,7 @@ func runsOnce(t tasks.Task) bool {
 func (w Work) repeatRule() program.RepeatRule {
 	_, isDelegated := w.Task.(Delegated)
 	switch {
-	case !w.repeat || isUnverifiedState(undelegated(w.Task)):
+	case !w.repeat:
 		return program.WheneverDue
 	case isDelegated:
 		return program.NeverHere
@@ -70,19 +70,6 @@ func (w Work) repeatsScript() bool {
 	}
 	e, _ := effect.Of(undelegated(w.Task), "")
 	return alters(e, effect.Anything)
-}
-
-// isUnverifiedState reports whether a change with [tasks.Change.Always] is how the task reaches its state, as for a
-// download. Other tasks have one only if they never settle, as an edit that matches its own result does.
-func isUnverifiedState(t tasks.Task) bool {
-	sampler, ok := t.(tasks.Sampler)
-	e, complete := effect.Of(t, "")
-	if !ok || !complete || alters(e, effect.Anything) || !settledPlan(t).Empty() {
-		return false
-	}
-	before, _ := sampler.Sample()
-	c, _ := t.Plan(before)                    // the run reports an error that is real
-	return c.Always || alters(e, effect.Unit) // the sample of a stopped service has no work
 }
 
 func undelegated(t tasks.Task) tasks.Task {

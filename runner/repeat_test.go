@@ -236,19 +236,28 @@ func (u unverified) Plan(got string) (tasks.Change, error) {
 	return tasks.Change{Always: true, Steps: []tasks.Step{{Op: tasks.Run, Field: "state", Want: "present", Do: sh.Cmd("touch", u.Path)}}}, nil
 }
 
-func TestDoRestoresAStateWhoseChangeIsNotVerified(t *testing.T) {
+// Its probe cannot tell a state that was undone from one that never lasts, as that of a one-shot service.
+func TestDoMakesAChangeThatIsNotVerifiedAtMostOnce(t *testing.T) {
 	t.Parallel()
-	for removed, want := range map[string]string{"state": "changed changed changed", "other": "changed changed ok"} {
+	for _, c := range []struct {
+		present       bool
+		removed, want string
+		warns         bool
+	}{
+		{false, "other", "changed changed ok", false},
+		{false, "state", "changed changed ok", true},
+		{true, "state", "ok changed changed", false},
+	} {
 		l := newLab(t, "a")
 		l.write("a", "other", "")
-		state := unverified{l.path("a", "state")}
-		r := everywhere(func(h *recipes.Host) { h.Do(state, file.Absent{Path: l.path("a", removed)}, state) })
-		checked, _ := l.succeeds(true, r)
-		if !strings.HasSuffix(outcomes(checked), "waiting") {
-			t.Errorf("without %s: the check reports %s", removed, checked.results())
+		if c.present {
+			l.write("a", "state", "")
 		}
-		applied, _ := l.succeeds(false, r)
-		l.expectText(outcomes(applied), want)
-		l.expectText(strings.Join(applied.warnings(), ""), "")
+		state := unverified{l.path("a", "state")}
+		applied, _ := l.succeeds(false, everywhere(func(h *recipes.Host) { h.Do(state, file.Absent{Path: l.path("a", c.removed)}, state) }))
+		l.expectText(outcomes(applied), c.want)
+		if warnings := strings.Join(applied.warnings(), ""); strings.Contains(warnings, "does not run there") != c.warns {
+			t.Errorf("%+v: warnings: %q", c, warnings)
+		}
 	}
 }

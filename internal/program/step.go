@@ -58,7 +58,7 @@ type Step struct {
 	Repeat bool
 
 	// RepeatsWork says when a step with Repeat may make a change that has [tasks.Change.Always].
-	// With RepeatsScript, it holds for any change.
+	// If its task is a script, RepeatsScript is set, and the rule covers all its changes.
 	RepeatsWork   RepeatRule
 	RepeatsScript bool
 

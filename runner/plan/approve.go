@@ -20,7 +20,8 @@ import (
 // depends on an unknown result or fact. A fact covers only later stages, which are told by
 // their names; see [Task.After]. The steps around a rolling update are below its marker,
 // whose digest covers them. Plans before format 3 cannot tell, and approve all such
-// tasks unless they are applied through a runner.Job.
+// tasks unless they are applied through a runner.Job. A provisional step of a recipe covers
+// its own place too, since one in YAML may have another name or several items in a run.
 //
 // On a host with an opaque or a provisional task, results may lead to tasks and handlers that
 // the check did not see. These are approved too, except in the stages before that task.
