@@ -102,13 +102,16 @@ func (w *World) applied(host string, s *program.Step, namesakes []place) {
 			continue
 		}
 		_, left := sampleOf(done.task)
+		seen := map[at]bool{} // many tasks of one name may share a probe
 		for _, p := range w.work()[[2]string{host, s.Title}] {
 			isEdited := !slices.ContainsFunc(namesakes, func(old place) bool { return old.at == p.at && reflect.DeepEqual(old.task, p.task) })
 			switch {
 			case s.Flow != nil && p.at != done.at: // a module's call is the same only with the same arguments
 			case isEdited && p.task != nil && s.Flow == nil && s.Marker == nil:
 				w.appliedBeforeEdit(done.task, p)
+			case seen[p.at]:
 			case p.at == done.at, p.task == nil, !isOtherWork(done.task, p.task) && canPlan(p.task, left):
+				seen[p.at] = true
 				w.done(p.at, done.task, left)
 			}
 		}
@@ -126,16 +129,16 @@ func (w *World) appliedBeforeEdit(earlier tasks.Task, p place) {
 	}
 }
 
-// inheritPackages lets the edited sets see the packages of the earlier play.
+// inheritPackages lets the edited sets see the packages of the earlier play, and of the sets before them.
 func (w *World) inheritPackages(earlier map[string][]ownedStep, namesakes map[[2]string][]place) {
 	for host, steps := range plainSteps(w.play) {
-		for _, s := range steps {
+		for i, s := range steps {
 			set, isSet := s.Task.(packages.Set)
 			key := [2]string{s.owner, s.Title}
 			if !isSet || w.matched[key] || namesakes[key] != nil {
 				continue
 			}
-			output, related := packagesAfter(tasksOf(earlier[host]), set)
+			output, related := packagesAfter(tasksOf(slices.Concat(earlier[host], steps[:i])), set)
 			if related {
 				w.undo(probeAt(host, set.Probe()), set, output)
 			}

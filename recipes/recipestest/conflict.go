@@ -15,8 +15,8 @@ func complement(a, b ownOutput) bool {
 	if a.text == b.text {
 		return false
 	}
-	byA, errA := a.task.Plan(b.text)
-	byB, errB := b.task.Plan(a.text)
+	byA, errA := plan(a.task, b.text)
+	byB, errB := plan(b.task, a.text)
 	if errA != nil || errB != nil || byA.Empty() || byB.Empty() {
 		return false
 	}

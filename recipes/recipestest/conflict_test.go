@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/openssh"
+	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/systemd"
 	"github.com/hrun-dev/hrun/tasks/ufw"
 	"github.com/hrun-dev/hrun/tasks/user"
@@ -44,12 +45,25 @@ func TestTasksOfOneNameOnlyStayDueIfTheyConflict(t *testing.T) {
 	}
 }
 
+// backend panics on the output of another one.
+type backend string
+
+func (backend) String() string                   { return "backend" }
+func (b backend) Probe() sh.Script               { return sh.Cmd("is", string(b)) }
+func (b backend) Sample() (before, after string) { return string(b) + "=no", string(b) + "=yes" }
+
+func (b backend) Plan(got string) (c tasks.Change, _ error) {
+	c.Differ(string(b), strings.Split(got, string(b)+"=")[1], "yes", "true")
+	return c, nil
+}
+
 func TestEachUpdateDrainsAndUndrains(t *testing.T) {
 	for name, pair := range map[string][2]tasks.Task{
-		"a file that drains": {file.Content{Path: "/run/drained"}, file.Absent{Path: "/run/drained"}},
-		"a file that serves": {file.Absent{Path: "/run/serving"}, file.Content{Path: "/run/serving"}},
-		"a unit":             {systemd.Unit{Name: "agent", State: systemd.Stopped}, systemd.Unit{Name: "agent", State: systemd.Started}},
-		"a firewall rule":    {ufw.Rule{Port: "80", Action: ufw.Deny}, ufw.Rule{Port: "80", Action: ufw.Deny, Absent: true}},
+		"a file that drains":                    {file.Content{Path: "/run/drained"}, file.Absent{Path: "/run/drained"}},
+		"a file that serves":                    {file.Absent{Path: "/run/serving"}, file.Content{Path: "/run/serving"}},
+		"a unit":                                {systemd.Unit{Name: "agent", State: systemd.Stopped}, systemd.Unit{Name: "agent", State: systemd.Started}},
+		"a task that only reads its own output": {backend("drain"), backend("ready")},
+		"a firewall rule":                       {ufw.Rule{Port: "80", Action: ufw.Deny}, ufw.Rule{Port: "80", Action: ufw.Deny, Absent: true}},
 	} {
 		release := func(version string) *recipes.Play {
 			return alone(t, func(h *recipes.Host) {

@@ -1,6 +1,7 @@
 package recipestest
 
 import (
+	"fmt"
 	"path"
 	"reflect"
 	"slices"
@@ -23,10 +24,11 @@ import (
 // outputAfterEdit returns what a task's probe prints once an earlier version of it has been applied. It reports
 // false if that is the same as on a new host.
 func outputAfterEdit(earlier, later tasks.Task) (output string, differs bool) {
+	earlier, later = byValue(earlier), byValue(later)
 	_, left := sampleOf(earlier)
 	_, isUnit := later.(systemd.Unit) // its probes differ only in what no sample has
 	sameProbe := isUnit || earlier.Probe() == later.Probe()
-	change, err := later.Plan(left)
+	change, err := plan(later, left)
 	switch {
 	case !sameProbe && isOtherWork(earlier, later):
 		return "", false
@@ -46,6 +48,28 @@ func outputAfterEdit(earlier, later tasks.Task) (output string, differs bool) {
 		return program.UnknownDifference, true
 	}
 	return left, true
+}
+
+// plan turns a panic into an error, since the output may be that of another task.
+func plan(t tasks.Task, output string) (change tasks.Change, err error) {
+	defer func() {
+		if recovered := recover(); recovered != nil {
+			err = fmt.Errorf("panic: %v", recovered)
+		}
+	}()
+	return t.Plan(output)
+}
+
+// byValue returns the built-in task that a pointer leads to, or else the task itself.
+func byValue(t tasks.Task) tasks.Task {
+	v := reflect.ValueOf(t)
+	if v.Kind() != reflect.Pointer || v.IsNil() {
+		return t
+	}
+	if value, is := v.Elem().Interface().(tasks.Task); is && isBuiltIn(value) {
+		return value
+	}
+	return t
 }
 
 func hasSample(t tasks.Task) bool {
@@ -68,18 +92,18 @@ func isIdleOnNewHost(t tasks.Task) bool {
 }
 
 func isInSync(t tasks.Task, output string) bool {
-	change, err := t.Plan(output)
+	change, err := plan(t, output)
 	return err == nil && change.Empty()
 }
 
 func canPlan(t tasks.Task, output string) bool {
-	_, err := t.Plan(output)
+	_, err := plan(t, output)
 	return err == nil
 }
 
 func hasWorkOnNewHost(t tasks.Task) bool {
 	before, _ := sampleOf(t)
-	change, err := t.Plan(before)
+	change, err := plan(t, before)
 	return err == nil && !change.Empty()
 }
 

@@ -18,8 +18,12 @@ func packagesAfter(earlier []tasks.Task, set packages.Set) (output string, relat
 		if !is {
 			continue
 		}
-		installed := slices.Concat(was.Names, was.Latest)
-		host.Names = append(withoutPackages(host.Names, slices.Concat(installed, was.Absent)), installed...)
+		installed := slices.Concat(withoutPackages(was.Names, set.Latest), was.Latest) // the others may be old
+		removed := was.Absent
+		if set.Purge && !was.Purge { // their configuration may be left
+			removed = withoutPackages(removed, set.Absent)
+		}
+		host.Names = append(withoutPackages(host.Names, slices.Concat(installed, removed)), installed...)
 		host.Names = append(host.Names, withoutPackages(was.Held, host.Names)...)
 		host.Held = append(withoutPackages(host.Held, slices.Concat(was.Held, was.Released, was.Absent)), was.Held...)
 		related = related || len(withoutPackages(own, slices.Concat(installed, was.Absent, was.Held))) < len(own)
