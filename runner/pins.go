@@ -105,7 +105,7 @@ func (j *Job) comparePinned(ctx context.Context, made plan.Plan, s checked, sour
 	}
 	if !slices.ContainsFunc(made.Tasks, func(t plan.Task) bool { return t.Varies }) { // there, the lines rule out consent
 		stale.Inputs = withoutRetitled(stale.Inputs, stale.Differences)
-		if stale.Differences != nil && in.HasAll {
+		if stale.Differences != nil && in != nil && in.PinsEverything {
 			stale.Inputs = planinput.WithoutUnpinned(stale.Inputs, made.Pins.Inputs)
 		}
 	}
@@ -187,8 +187,8 @@ func (j *Job) inputs(ctx context.Context, planned []plan.Task, sources []planinp
 	for _, s := range sources {
 		s.Pin(in)
 	}
-	in.HasAll = j.pinTasks(in, planned)
-	if in.HasAll {
+	in.PinsEverything = j.pinTasks(in, planned)
+	if in.PinsEverything {
 		inv := j.request.inventory(ctx)
 		variables := planinput.VariablesOf(roster.Unwrap(inv.Roster(inventory.Host{})), inv.Hosts())
 		for name, byHost := range variables {

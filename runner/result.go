@@ -122,7 +122,7 @@ var lineBreaks = lazyregexp.New(`\s*[\r\n]\s*`)
 func oneLine(text string) string {
 	lines := lineBreaks().Split(strings.TrimSpace(text), -1)
 	for i, line := range lines[:len(lines)-1] {
-		if strings.TrimRight(line, ".,:;!?") == line {
+		if strings.TrimRight(line, ".,:;!?([{") == line {
 			lines[i] += ";"
 		}
 	}

@@ -29,7 +29,7 @@ type Inputs struct {
 
 	JobTokens []string // see [Applied.JobTokens]
 
-	HasAll bool // it has all variables and code, since some work may use any of them
+	PinsEverything bool // all variables and code are among the inputs, since some work may use any
 
 	Planned *Guard // of the plan that the inputs are compared with; may be nil
 
