@@ -26,8 +26,8 @@ func (p *Play) applyLeftOutRules() {
 				p.addInstead(h, rule, h.unfiltered[i].caller)
 			}
 		}
-		if rule.Warns && len(p.Warnings) == warned {
-			p.Warn("%s", warning.LeftoverHandler.Labelf("%s: %s, so its service may be down; %s", rule.Host, rule.Why, applyAll))
+		if rule.Warning != "" && len(p.Warnings) == warned {
+			p.Warn("%s", warning.LeftoverHandler.Labelf("%s: %s; %s", rule.Host, rule.Warning, applyAll))
 		}
 	}
 }

@@ -34,7 +34,8 @@ type Rolling struct {
 	// updated in ascending order, so a passive node should print a lower number
 	// than the active one. "free" means that the host serves no clients yet: all
 	// such hosts go first, at once, and run only the work itself. If Rank is empty,
-	// hosts go in the order of the stage.
+	// hosts go in the order of the stage. Hosts that an earlier run has left unfinished
+	// precede the others in service, whatever their rank.
 	Rank sh.Script
 
 	// Before runs first on each host, for example to drain it. If it fails, the

@@ -13,7 +13,7 @@ type LeftOut struct {
 
 	HoldsBack func(tasks.Action) bool // the handlers, in any stage, that then stay pending; may be nil
 	Why       string                  // completes "since", in the warning; may be empty if HoldsBack is nil
-	Warns     bool                    // Why is a warning even if the rule has no effect
+	Warning   string                  // for the case that the rule gives no other; may be empty
 
 	Instead tasks.Task // is added after the host's other work in the task's stage, if there is any; may be nil
 }
@@ -26,7 +26,7 @@ func rulesOf(ctx context.Context) *leftOutRules {
 
 // AddLeftOut adds a rule to the running build, unless it has no effect.
 func AddLeftOut(ctx context.Context, rule LeftOut) {
-	if rule.HoldsBack != nil || rule.Instead != nil {
+	if rule.HoldsBack != nil || rule.Instead != nil || rule.Warning != "" {
 		rules := rulesOf(ctx)
 		rules.all = append(rules.all, rule)
 	}

@@ -41,9 +41,7 @@ type Part struct {
 	MaxFail             Limit
 	Caller              Caller // of Host.RollingUpdate, or of its first handler
 
-	// Unfinished names the work that the host's facts show to be unfinished, as in "a release of shop". It may be
-	// empty. An update that has no marker only knows from this that the host may be out of service.
-	Unfinished string
+	Unfinished Unfinished
 
 	Flattened []*Part // those that [Flatten] has made it from
 
@@ -52,6 +50,13 @@ type Part struct {
 
 	// Unfiltered returns the host's stages as a run without a filter has them. It is nil in such a run.
 	Unfiltered func() []HostStage
+}
+
+// Unfinished is work of a rolling update that a host's facts show to be unfinished. An update without a marker only
+// knows from this that the host may be out of service. The zero value is for none.
+type Unfinished struct {
+	Name    string // as in "a release of shop"
+	Repeats bool   // this run has the same work, so it brings nothing new to the host
 }
 
 // HostStage is one host's work in a stage.

@@ -36,9 +36,7 @@ func (r rollout) add(h *recipes.Host, installation []tasks.Task) {
 	if !r.found.unfinished { // a failure here would leave an unchecked release running
 		r.testDropIns(h, append(r.dropInWriters(h.Work), h.Work[len(h.Work)-1]))
 	}
-	if r.found.unfinished || r.found.otherProcess {
-		program.SetUnfinished(h, "a release of "+r.Name)
-	}
+	r.noteUnfinished(h)
 	program.AddLeftOut(program.PlayOf(h).Context(), r.ifLeftOut(h, guard.String()))
 	if r.Release == "" && slices.Contains(r.found.present, r.to.name) {
 		h.Task(r.added())
@@ -91,6 +89,16 @@ func (r rollout) add(h *recipes.Host, installation []tasks.Task) {
 	r.testLaterWork(h)
 }
 
+// noteUnfinished lets the host go first, if its service may be down.
+func (r rollout) noteUnfinished(h *recipes.Host) {
+	if !r.found.unfinished && !r.found.otherProcess {
+		return
+	}
+	isUnchecked := slices.Contains(r.found.present, r.to.name) && !slices.Contains(r.found.healthyNames(), r.to.name)
+	other := program.UnfinishedOf(h) // of another service in the stage
+	program.SetUnfinished(h, program.Unfinished{Name: "a release of " + r.Name, Repeats: isUnchecked && (other.Name == "" || other.Repeats)})
+}
+
 func (r rollout) isLatest() bool {
 	return len(r.found.healthy) > 0 && r.found.healthy[0].name == r.to.name
 }
@@ -101,13 +109,16 @@ func (s Service) saveHistory(names []string) tasks.Task {
 
 // ifLeftOut says what a filter means for the work of an earlier run, if it leaves out a task of the service.
 func (r rollout) ifLeftOut(h *recipes.Host, task string) program.LeftOut {
-	rule := program.LeftOut{Host: h.Name, Task: task}
 	found := r.found
+	unfinished := "a release of " + r.Name + " is unfinished, and this run leaves it out"
+	rule := program.LeftOut{Host: h.Name, Task: task}
+	if found.unfinished || found.otherProcess && !found.restartPending {
+		rule.Warning = unfinished + ", so its service may be down"
+	}
 	switch {
 	case found.unfinished: // a restart would start a release that nothing checks or takes back
 		rule.HoldsBack = r.owns
-		rule.Why = "a release of " + r.Name + " is unfinished, and this run leaves it out"
-		rule.Warns = true
+		rule.Why = unfinished
 	case found.overridden: // a restart would apply a drop-in that a full run refuses
 		rule.HoldsBack = r.owns
 		rule.Why = "a drop-in overrides the release of " + r.Name + ", and this run leaves the service out"

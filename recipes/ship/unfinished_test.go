@@ -156,6 +156,7 @@ func TestSurveyFindsPendingWork(t *testing.T) {
 
 func TestUnfinishedHostsGoFirst(t *testing.T) {
 	canary := recipes.Batches{recipes.Hosts(1), recipes.Hosts(2)}
+	sameRelease := "unfinished\nrelease " + nameOn(t, "", app(asItIs)) + "\nsame"
 	for _, c := range []struct {
 		serial           recipes.Batches
 		survey, on, want string
@@ -164,8 +165,9 @@ func TestUnfinishedHostsGoFirst(t *testing.T) {
 		{nil, "other-process", "c", "c"},
 		{nil, "restart-pending", "c", "a"},
 		{nil, "unfinished", "c d", "c"},
-		{canary, "unfinished", "c d", "c d"},
-		{canary, "unfinished", "b c d", "b"},
+		{canary, "unfinished", "c d", "c"},
+		{canary, sameRelease, "c d", "c d"},
+		{canary, sameRelease, "b c d", "b"},
 	} {
 		known := recipes.Facts{}
 		hosts := []string{"a", "b", "c", "d"}

@@ -23,7 +23,8 @@ type Update struct {
 	Rank    int  // lower goes first
 
 	OfLaterStage bool `json:",omitempty"` // it is resumed without work, and a later stage has begun it
-	Unfinished   bool `json:",omitempty"` // see [program.Part.Unfinished]
+
+	Unfinished program.Unfinished `json:",omitzero"`
 
 	host   *Host
 	part   *Part
@@ -38,7 +39,7 @@ func (p *Part) Update(ctx context.Context) *Update {
 		return nil
 	}
 	p.begin(ctx)
-	u := &Update{host: p.Host, part: p, Unfinished: p.steps.Unfinished != ""}
+	u := &Update{host: p.Host, part: p, Unfinished: p.steps.Unfinished}
 	u.host.attempt(ctx, p.first(), func() error {
 		if err := u.probe(ctx); err != nil || !u.due() {
 			return err
@@ -293,11 +294,14 @@ func (u *Update) Undrain(ctx context.Context) {
 	}
 }
 
+// IsUnfinished reports whether the host has [program.Unfinished] work.
+func (u *Update) IsUnfinished() bool { return u.Unfinished.Name != "" }
+
 // WarnIfUnfinished is for a host that the run holds back.
 func (u *Update) WarnIfUnfinished() {
 	h := u.host
-	if u.Unfinished {
-		h.events.WarnOf(h.Name, warning.LeftoverHandler.Labelf("%s: %s is still unfinished, so its service may be down; apply again", h.Name, u.part.steps.Unfinished))
+	if u.IsUnfinished() {
+		h.events.WarnOf(h.Name, warning.LeftoverHandler.Labelf("%s: %s is still unfinished, so its service may be down; apply again", h.Name, u.Unfinished.Name))
 	}
 }
 

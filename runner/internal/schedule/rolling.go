@@ -43,23 +43,24 @@ func (st *stage) roll(ctx context.Context, seg segment, hosts []*converge.Host) 
 	}
 }
 
-// splitUpdates returns the hosts in batches. An interrupted host may be out of service, so no other starts before it
-// has passed its gate. The others then begin with the first size, which is often a trial of the new work. The exception
-// is an update of all hosts at once, whose hosts may need each other.
+// splitUpdates returns the hosts in batches. An interrupted host, which has a marker or unfinished work, may be out of
+// service, so no other starts before it has passed its gate. The others then begin with the first size, which is often a
+// trial of the new work. The exception is an update of all hosts at once, whose hosts may need each other.
 func (st *stage) splitUpdates(seg segment, serving []*converge.Host, updates map[*converge.Host]*converge.Update) [][]*converge.Host {
 	if seg.batches.Size(0, len(st.hosts)) >= len(st.hosts) {
 		return st.split(seg.batches, serving)
 	}
-	resumed := filter(serving, func(h *converge.Host) bool { return updates[h].Resumed && !updates[h].Unfinished })
-	unfinished := filter(serving, func(h *converge.Host) bool { return updates[h].Unfinished })
-	others := filter(serving, func(h *converge.Host) bool { return !updates[h].Resumed && !updates[h].Unfinished })
-	return slices.Concat(st.split(seg.batches, resumed), st.splitUnfinished(seg, unfinished), st.split(seg.batches, others))
+	resumed := filter(serving, func(h *converge.Host) bool { return updates[h].Resumed && !updates[h].IsUnfinished() })
+	unfinished := filter(serving, func(h *converge.Host) bool { return updates[h].IsUnfinished() })
+	others := filter(serving, func(h *converge.Host) bool { return !updates[h].Resumed && !updates[h].IsUnfinished() })
+	return slices.Concat(st.split(seg.batches, resumed), st.splitUnfinished(seg, unfinished, updates), st.split(seg.batches, others))
 }
 
-// splitUnfinished keeps the hosts together if they fit into the last size. They may all have a bad release, and the
-// rollback of one would stop the run before the others.
-func (st *stage) splitUnfinished(seg segment, hosts []*converge.Host) [][]*converge.Host {
-	if len(hosts) > 0 && len(hosts) <= seg.batches.Size(len(st.hosts), len(st.hosts)) {
+// splitUnfinished keeps the hosts together if they only repeat their work, and fit into the last size. They may all have
+// a bad release, and the rollback of one would stop the run before the others.
+func (st *stage) splitUnfinished(seg segment, hosts []*converge.Host, updates map[*converge.Host]*converge.Update) [][]*converge.Host {
+	hasNewWork := slices.ContainsFunc(hosts, func(h *converge.Host) bool { return !updates[h].Unfinished.Repeats })
+	if len(hosts) > 0 && !hasNewWork && len(hosts) <= seg.batches.Size(len(st.hosts), len(st.hosts)) {
 		return [][]*converge.Host{hosts}
 	}
 	return st.split(seg.batches, hosts)
