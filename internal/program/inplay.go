@@ -7,7 +7,7 @@ import "cmp"
 type InPlay[P any] struct {
 	play       *P
 	from       Caller // see [AddFrom]
-	unfinished Unfinished
+	unfinished []Unfinished
 }
 
 // NewInPlay returns an InPlay that follows a host's own field.
@@ -38,12 +38,14 @@ func AddFrom(host attributed, place Caller) (done func()) {
 // PlaceFor returns the place for work that a host gets from a caller.
 func PlaceFor(host attributed, caller Caller) Caller { return cmp.Or(*host.addedFrom(), caller) }
 
-func (in *InPlay[P]) unfinishedWork() *Unfinished { return &in.unfinished }
+func (in *InPlay[P]) unfinishedWork() *[]Unfinished { return &in.unfinished }
 
-type updated interface{ unfinishedWork() *Unfinished }
+type updated interface{ unfinishedWork() *[]Unfinished }
 
-// SetUnfinished sets [Part.Unfinished] for the rolling update of a host's stage.
-func SetUnfinished(host updated, work Unfinished) { *host.unfinishedWork() = work }
+// AddUnfinished adds to [Part.Unfinished], for the rolling update of a host's stage.
+func AddUnfinished(host updated, work Unfinished) {
+	*host.unfinishedWork() = append(*host.unfinishedWork(), work)
+}
 
-// UnfinishedOf returns the value from [SetUnfinished].
-func UnfinishedOf(host updated) Unfinished { return *host.unfinishedWork() }
+// UnfinishedOf returns the work from [AddUnfinished].
+func UnfinishedOf(host updated) []Unfinished { return *host.unfinishedWork() }

@@ -41,7 +41,7 @@ type Part struct {
 	MaxFail             Limit
 	Caller              Caller // of Host.RollingUpdate, or of its first handler
 
-	Unfinished Unfinished
+	Unfinished []Unfinished
 
 	Flattened []*Part // those that [Flatten] has made it from
 
@@ -53,10 +53,12 @@ type Part struct {
 }
 
 // Unfinished is work of a rolling update that a host's facts show to be unfinished. An update without a marker only
-// knows from this that the host may be out of service. The zero value is for none.
+// knows from this that the host may be out of service.
 type Unfinished struct {
 	Name    string // as in "a release of shop"
 	Repeats bool   // this run has the same work, so it brings nothing new to the host
+
+	Ends []string // the titles of the tasks of which any one finishes it, if it succeeds
 }
 
 // HostStage is one host's work in a stage.

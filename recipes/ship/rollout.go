@@ -89,15 +89,23 @@ func (r rollout) add(h *recipes.Host, installation []tasks.Task) {
 	r.testLaterWork(h)
 }
 
-// noteUnfinished lets the host go first, if its service may be down.
+// noteUnfinished lets the host go first if its service may be down, and get a warning if the run leaves it so.
 func (r rollout) noteUnfinished(h *recipes.Host) {
 	if !r.found.unfinished && !r.found.otherProcess {
 		return
 	}
-	isUnchecked := slices.Contains(r.found.present, r.to.name) && !slices.Contains(r.found.healthyNames(), r.to.name)
-	other := program.UnfinishedOf(h) // of another service in the stage
-	program.SetUnfinished(h, program.Unfinished{Name: "a release of " + r.Name, Repeats: isUnchecked && (other.Name == "" || other.Repeats)})
+	program.AddUnfinished(h, program.Unfinished{
+		Name:    "a release of " + r.Name,
+		Repeats: slices.Contains(r.found.present, r.to.name) && !slices.Contains(r.found.healthyNames(), r.to.name),
+		Ends: []string{
+			healthy{service: r.Service}.await().String(),
+			healthy{service: r.Service, again: true}.await().String(),
+			r.unlink().String(),
+		},
+	})
 }
+
+func (r rollout) unlink() tasks.Task { return file.Absent{Path: r.currentLink()} }
 
 func (r rollout) isLatest() bool {
 	return len(r.found.healthy) > 0 && r.found.healthy[0].name == r.to.name
@@ -180,7 +188,7 @@ func (r rollout) revert(h *recipes.Host) error {
 func (r rollout) withdraw(h *recipes.Host) error {
 	h.Task(systemd.Off(r.unitName()))
 	h.Task(systemd.UnitFile{Name: r.unitName(), Absent: true})
-	h.Task(file.Absent{Path: r.currentLink()})
+	h.Task(r.unlink())
 	for _, hd := range h.Handlers {
 		if r.restartedBy(hd.Action) { // a script stays pending, since the next release may need its work
 			h.Task(dropped{Handler: hd.Name})

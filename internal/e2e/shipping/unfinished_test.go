@@ -46,8 +46,14 @@ func TestLabUnfinishedHostsGoFirst(t *testing.T) {
 	if err == nil {
 		t.Fatal("the bad release has passed")
 	}
-	wantText(t, strings.Join(result.Warnings, "\n"), "c: a release of app is still unfinished")
-	_, _ = client.Apply(t.Context(), onAll{bad})
+	want := "c: a release of app is still unfinished"
+	if len(result.Warnings) != 1 || !strings.Contains(result.Warnings[0], want) {
+		t.Errorf("want only %q, got %q", want, result.Warnings)
+	}
+	result, _ = client.Apply(t.Context(), onAll{bad})
+	if len(result.Warnings) > 0 {
+		t.Errorf("after the last rollback: %q", result.Warnings)
+	}
 	for _, host := range []string{"b", "c"} {
 		boxes.Sh(host, `systemctl is-active app && grep -qF "$(sed -n 2p /opt/app/healthy)" /etc/systemd/system/app.service`)
 	}

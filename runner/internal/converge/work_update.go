@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
@@ -23,8 +22,8 @@ type Update struct {
 	Rank    int  // lower goes first
 
 	OfLaterStage bool `json:",omitempty"` // it is resumed without work, and a later stage has begun it
-
-	Unfinished program.Unfinished `json:",omitzero"`
+	Unfinished   bool `json:",omitempty"` // it has [program.Unfinished] work
+	Repeats      bool `json:",omitempty"` // and this run only repeats that
 
 	host   *Host
 	part   *Part
@@ -39,7 +38,8 @@ func (p *Part) Update(ctx context.Context) *Update {
 		return nil
 	}
 	p.begin(ctx)
-	u := &Update{host: p.Host, part: p, Unfinished: p.steps.Unfinished}
+	u := &Update{host: p.Host, part: p, Unfinished: len(p.steps.Unfinished) > 0}
+	u.Repeats = u.Unfinished && !slices.ContainsFunc(p.steps.Unfinished, func(w program.Unfinished) bool { return !w.Repeats })
 	u.host.attempt(ctx, p.first(), func() error {
 		if err := u.probe(ctx); err != nil || !u.due() {
 			return err
@@ -291,17 +291,6 @@ func (u *Update) finish(ctx context.Context) {
 func (u *Update) Undrain(ctx context.Context) {
 	if u.Resumed && !u.Changes && len(u.waitingHandlers()) == 0 {
 		u.host.do(ctx, u.part.after)
-	}
-}
-
-// IsUnfinished reports whether the host has [program.Unfinished] work.
-func (u *Update) IsUnfinished() bool { return u.Unfinished.Name != "" }
-
-// WarnIfUnfinished is for a host that the run holds back.
-func (u *Update) WarnIfUnfinished() {
-	h := u.host
-	if u.IsUnfinished() {
-		h.events.WarnOf(h.Name, warning.LeftoverHandler.Labelf("%s: %s is still unfinished, so its service may be down; apply again", h.Name, u.Unfinished.Name))
 	}
 }
 

@@ -28,10 +28,7 @@ func (st *stage) roll(ctx context.Context, seg segment, hosts []*converge.Host) 
 	for _, batch := range st.splitUpdates(seg, serving, updates) {
 		st.stopIfDegraded(seg, hosts)
 		if st.stopped() {
-			st.each(converge.Forks, batch, func(h *converge.Host) {
-				updates[h].Undrain(ctx)
-				updates[h].WarnIfUnfinished()
-			})
+			st.each(converge.Forks, batch, func(h *converge.Host) { updates[h].Undrain(ctx) })
 			st.holdBack(ctx, seg, batch...)
 		} else {
 			st.each(converge.Forks, batch, func(h *converge.Host) { updates[h].Apply(ctx) })
@@ -50,16 +47,16 @@ func (st *stage) splitUpdates(seg segment, serving []*converge.Host, updates map
 	if seg.batches.Size(0, len(st.hosts)) >= len(st.hosts) {
 		return st.split(seg.batches, serving)
 	}
-	resumed := filter(serving, func(h *converge.Host) bool { return updates[h].Resumed && !updates[h].IsUnfinished() })
-	unfinished := filter(serving, func(h *converge.Host) bool { return updates[h].IsUnfinished() })
-	others := filter(serving, func(h *converge.Host) bool { return !updates[h].Resumed && !updates[h].IsUnfinished() })
+	resumed := filter(serving, func(h *converge.Host) bool { return updates[h].Resumed && !updates[h].Unfinished })
+	unfinished := filter(serving, func(h *converge.Host) bool { return updates[h].Unfinished })
+	others := filter(serving, func(h *converge.Host) bool { return !updates[h].Resumed && !updates[h].Unfinished })
 	return slices.Concat(st.split(seg.batches, resumed), st.splitUnfinished(seg, unfinished, updates), st.split(seg.batches, others))
 }
 
 // splitUnfinished keeps the hosts together if they only repeat their work, and fit into the last size. They may all have
 // a bad release, and the rollback of one would stop the run before the others.
 func (st *stage) splitUnfinished(seg segment, hosts []*converge.Host, updates map[*converge.Host]*converge.Update) [][]*converge.Host {
-	hasNewWork := slices.ContainsFunc(hosts, func(h *converge.Host) bool { return !updates[h].Unfinished.Repeats })
+	hasNewWork := slices.ContainsFunc(hosts, func(h *converge.Host) bool { return !updates[h].Repeats })
 	if len(hosts) > 0 && !hasNewWork && len(hosts) <= seg.batches.Size(len(st.hosts), len(st.hosts)) {
 		return [][]*converge.Host{hosts}
 	}
