@@ -76,7 +76,7 @@ func (p dottedKey) in(variable value.Node, host string) (value.Node, error) {
 	if host != "" {
 		from = " for host " + host + from
 	}
-	return value.Node{}, p.value.Place.Errorf("%s: %s is a template%s, not a mapping; if it gives one, "+
+	return value.Node{}, p.value.Place.Errorf("%s: %s is a template%s, not a mapping; to change part of its result, "+
 		"set a variable that the template reads, or all of %s, as JSON", key, through, from, through)
 }
 

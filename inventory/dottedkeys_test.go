@@ -98,7 +98,7 @@ func TestPartOfATemplate(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const advice = ", not a mapping; if it gives one, set a variable that the template reads, or all of "
+	const advice = ", not a mapping; to change part of its result, set a variable that the template reads, or all of "
 	for assignment, want := range map[string]string{
 		"app.port=2":       "-e: app.port: app is a template for host b (inv.yml:4)" + advice + "app, as JSON",
 		"db.tls.port=2":    "-e: db.tls.port: db.tls is a template for host a (inv.yml:3)" + advice + "db.tls, as JSON",

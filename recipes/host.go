@@ -128,8 +128,8 @@ func (h *Host) addErrorAt(caller program.Caller, err error) {
 // Do appends tasks that describe the host's state, in order. Two roles can require the
 // same thing: an identical state or check is added again only if the work between them may have
 // changed it. An identical script runs at most once, and so does a change that no probe
-// verifies, such as the start of a service.Service. A different task with the same name is a contradiction, and fails the build; for a
-// sequence, use [Host.Task].
+// verifies, such as the start of a service.Service. A different task with the same name is a
+// contradiction, and fails the build; for a sequence, use [Host.Task].
 //
 // The state of a whole file is not added again where it would discard the edits of that file in between,
 // unless it restores the file: other work may have used the edits, and no further edit follows.

@@ -56,7 +56,7 @@ type Part struct {
 // knows from this that the host may be out of service.
 type Unfinished struct {
 	Name    string // as in "a release of shop"
-	Repeats bool   // this run has the same work, so it brings nothing new to the host
+	Repeats bool   // the host has had the work of this run before, and has not finished it
 
 	Ends []string // the titles of the tasks of which any one finishes it, if it succeeds
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/program/binding"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/corosync"
@@ -78,6 +80,21 @@ func (r Recipe) withoutArbiter() recipes.Role {
 func (r Recipe) credentials(secrets recipes.Secrets) (qdevice.Credentials, error) {
 	authority, err := qdevice.Kept(secrets)
 	return qdevice.Credentials{Authority: authority, Valid: r.Device.Valid}, err
+}
+
+// warnOfEarlyDefaults finds the device timeouts of a recipe that has got its defaults before its token.
+func (r Recipe) warnOfEarlyDefaults(p *recipes.Play) {
+	usual := Recipe{}.WithDefaults()
+	hasUsualTimeouts := r.Device.Timeout == usual.Device.Timeout && r.Device.SyncTimeout == usual.Device.SyncTimeout
+	if r.Arbiter == "" || !hasUsualTimeouts || r.Corosync.Token <= usual.Corosync.Token {
+		return
+	}
+	var set Recipe
+	_ = binding.Peek(p.Inventory, r.Variable(), &set) // whoever has decoded it has reported the errors
+	if set.Device.Timeout == 0 {
+		p.Warn("%s", warning.DerivedDefault.Labelf("%s: the timeouts in device are the defaults for a token of %v, although corosync.token is %v; "+
+			"set them in the inventory, or call WithDefaults only after the parameters are set", r.Variable(), usual.Corosync.Token, r.Corosync.Token))
+	}
 }
 
 // checkArbiter validates the arbiter parameter.

@@ -28,6 +28,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 	if err := r.check(p, nodes); err != nil {
 		return err
 	}
+	r.warnOfEarlyDefaults(p)
 	if r.AuthKey.IsZero() {
 		r.AuthKey, err = r.authkey(p.Secrets)
 		if err != nil {

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/program/binding"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/hapx"
 	"github.com/hrun-dev/hrun/recipes/qdevice"
@@ -68,7 +69,8 @@ func TestDeviceTimeoutsOfABoundRecipe(t *testing.T) {
 		{hapx.Recipe{}, "device: {timeout: 6s}", "6000 8000"},
 		{hapx.Recipe{}, "corosync: {token: 9s}, device: {sync_timeout: 5s}", "5000 5000"},
 		{patient{}, "corosync: {token: 9s}", "20000 22000"},
-		{cautious{}, "corosync: {token: 9s}", "3000 5000"},
+		{cautious{}, "corosync: {token: 9s}", "3000 5000, with a warning"},
+		{hapx.Recipe{}, "corosync: {token: 9s}, device: {timeout: 3s, sync_timeout: 5s}", "3000 5000"},
 		{wrapped{}, "", "3000 5000"},
 		{wrapped{}, "corosync: {token: 9s}", "3000 5000, with a warning"},
 		{ownDevice{}, "corosync: {token: 9s}", "4000 6000"},
@@ -76,12 +78,31 @@ func TestDeviceTimeoutsOfABoundRecipe(t *testing.T) {
 		inv := recipestest.Inventory(t, strings.Replace(hosts, "PARAMETERS", test.parameters, 1))
 		play := recipestest.Build(t, inv, recipes.Bind("hapx", test.recipe))
 		got := deviceTimeouts(play)
-		if strings.Contains(strings.Join(play.Warnings, ""), "Device.Timeout") {
+		if strings.Contains(strings.Join(play.Warnings, ""), "the timeouts in device") {
 			got += ", with a warning"
 		}
 		if got != test.want {
 			t.Errorf("%T with %s: %s, want %s", test.recipe, test.parameters, got, test.want)
 		}
+	}
+}
+
+// slow has its own limit for a crash, and a cluster that the program shares.
+type slow struct {
+	hapx.Recipe
+	Other *hapx.Recipe
+}
+
+func (r slow) WithDefaults() slow {
+	r.Failover.Crash = cmp.Or(r.Failover.Crash, 40*time.Second)
+	return r
+}
+
+func TestDefaultsKeepAChosenLimit(t *testing.T) {
+	other := hapx.Recipe{}.WithDefaults()
+	got := binding.Defaults(slow{Other: &other})
+	if got.Failover.Crash != 40*time.Second || other.Failover.Crash == 0 {
+		t.Errorf("the limits are %v and %v", got.Failover.Crash, other.Failover.Crash)
 	}
 }
 

@@ -120,7 +120,7 @@ func (r rollout) ifLeftOut(h *recipes.Host, task string) program.LeftOut {
 	found := r.found
 	unfinished := "a release of " + r.Name + " is unfinished, and this run leaves it out"
 	rule := program.LeftOut{Host: h.Name, Task: task}
-	if found.unfinished || found.otherProcess && !found.restartPending {
+	if found.unfinished || found.otherProcess {
 		rule.Warning = unfinished + ", so its service may be down"
 	}
 	switch {

@@ -29,13 +29,9 @@ func Bind[R any](inv *inventory.Inventory, variable string, recipe R, warn func(
 func Override[R any](inv *inventory.Inventory, variable string, defaults R, warn func(string)) (R, error) {
 	made := defaults
 	var into any = &made
-	if any(defaults) != nil && isSet(inv, variable) { // otherwise the program keeps its own pointer
-		copied := copyOf(defaults)
-		clearFollowers(copied)
-		made = like(defaults, copied)
-		if reflect.TypeFor[R]().Kind() == reflect.Pointer {
-			into = made
-		}
+	if reflect.TypeFor[R]().Kind() == reflect.Pointer && isSet(inv, variable) { // otherwise the program keeps its own pointer
+		made = like(defaults, copyOf(defaults))
+		into = made
 	}
 	err := inv.Parameters(variable, into)
 	if err == nil && any(made) != nil {
@@ -57,12 +53,7 @@ func Defaults[R any](recipe R) R {
 	made := copyOf(recipe)
 	if hasDefaults(made.Type()) {
 		made.Set(withDefaults(made))
-		for _, p := range decode.Parameters(made, nil) {
-			if p.Derived && p.Value.CanSet() {
-				p.Value.SetZero()
-			}
-		}
-		clearFollowers(made)
+		clearDerived(made, isBuiltIn(made.Type()))
 		overlay(made, copyOf(recipe)) // the method may ignore its receiver
 	}
 	return like(recipe, made)

@@ -3,6 +3,7 @@ package binding
 import (
 	"context"
 	"reflect"
+	"slices"
 
 	"github.com/hrun-dev/hrun/internal/value/decode"
 	"github.com/hrun-dev/hrun/inventory"
@@ -35,16 +36,29 @@ func lacksParameters(inv *inventory.Inventory, variable string, recipe any) bool
 		return false
 	}
 	given := copyOf(recipe)
-	set, defaults := reflect.New(given.Type()).Elem(), reflect.New(given.Type()).Elem()
-	view := *inv
-	decode.SetLedger(&view, &decode.Ledger{})
-	_ = view.Parameters(variable, set.Addr().Interface()) // the recipe may have other parameters than the variable
-	return lacks(given, set, copyOf(Defaults(defaults.Interface())))
+	set, blank := reflect.New(given.Type()).Elem(), reflect.New(given.Type()).Elem()
+	err := Peek(inv, variable, set.Addr().Interface())
+	if err != nil && set.IsZero() { // as when hosts disagree
+		return true
+	}
+	defaults := []reflect.Value{blank}
+	if hasDefaults(given.Type()) {
+		defaults = append(defaults, copyOf(withDefaults(blank).Interface()))
+	}
+	return slices.ContainsFunc(defaults, func(d reflect.Value) bool { return lacks(given, set, d) })
 }
 
+// Peek is like [inventory.Inventory.Parameters], but the variable does not count as decoded.
+func Peek(inv *inventory.Inventory, variable string, into any) error {
+	view := *inv
+	decode.SetLedger(&view, &decode.Ledger{})
+	return view.Parameters(variable, into)
+}
+
+// lacks reports whether a field that is set has the value of the defaults instead.
 func lacks(given, set, defaults reflect.Value) bool {
 	if !decode.IsGroup(given.Type()) {
-		return !set.IsZero() && !equal(given, set) && (given.IsZero() || equal(given, defaults))
+		return !set.IsZero() && !equal(given, set) && equal(given, defaults)
 	}
 	for i := range given.NumField() {
 		if lacks(settable(given.Field(i)), settable(set.Field(i)), settable(defaults.Field(i))) {

@@ -73,8 +73,7 @@ type field struct {
 
 func (f field) equals(other field) bool { return equal(f.value, other.value) }
 
-// fieldsOf lists the fields of a struct, unexported ones too. Of a built-in recipe in it, only the followers count.
-// Values of one type have them in the same order.
+// fieldsOf lists the fields of a struct, unexported ones too. Values of one type have them in the same order.
 func fieldsOf(group reflect.Value, prefix string) (all []field) {
 	for f, v := range group.Fields() {
 		key, _ := decode.FieldName(f)
@@ -83,10 +82,6 @@ func fieldsOf(group reflect.Value, prefix string) (all []field) {
 			all = append(all, field{prefix + f.Name, settable(v), group.Type(), key})
 		case !isBuiltIn(f.Type) || !hasDefaults(f.Type):
 			all = append(all, fieldsOf(settable(v), prefix+f.Name+".")...)
-		default:
-			for _, inner := range followersOf(settable(v), prefix+f.Name+".") {
-				all = append(all, inner.field)
-			}
 		}
 	}
 	return all

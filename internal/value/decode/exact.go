@@ -36,7 +36,7 @@ func markerHas(t reflect.Type, option string) bool {
 		return false
 	}
 	for f := range t.Fields() {
-		if isMarker(f) && hasOption(f, option) || f.Anonymous && f.Type.Kind() == reflect.Struct && markerHas(f.Type, option) {
+		if isMarker(f) && HasOption(f, option) || f.Anonymous && f.Type.Kind() == reflect.Struct && markerHas(f.Type, option) {
 			return true
 		}
 	}
@@ -56,11 +56,11 @@ const (
 
 func conversionOf(f reflect.StructField) Conversion {
 	switch {
-	case hasOption(f, "strict"):
+	case HasOption(f, "strict"):
 		return Strict
-	case hasOption(f, "bool"):
+	case HasOption(f, "bool"):
 		return AsFilter
-	case hasOption(f, "split"):
+	case HasOption(f, "split"):
 		return Split
 	}
 	return AsArgument

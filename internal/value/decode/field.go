@@ -29,9 +29,10 @@ func yamlName(f reflect.StructField) string {
 }
 
 // IsRequired reports whether a field has the tag `hrun:"required"`.
-func IsRequired(f reflect.StructField) bool { return hasOption(f, "required") }
+func IsRequired(f reflect.StructField) bool { return HasOption(f, "required") }
 
-func hasOption(f reflect.StructField, option string) bool {
+// HasOption reports whether the tag "hrun" of a field lists an option.
+func HasOption(f reflect.StructField, option string) bool {
 	return slices.Contains(strings.Split(f.Tag.Get("hrun"), ","), option)
 }
 

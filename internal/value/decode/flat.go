@@ -62,13 +62,13 @@ type FlatField struct {
 }
 
 // Fixed reports whether the field has the tag `hrun:"fixed"`.
-func (f FlatField) Fixed() bool { return hasOption(f.Field, "fixed") }
+func (f FlatField) Fixed() bool { return HasOption(f.Field, "fixed") }
 
 // Assigned reports whether the field has the tag `hrun:"assigned"`.
-func (f FlatField) Assigned() bool { return hasOption(f.Field, "assigned") }
+func (f FlatField) Assigned() bool { return HasOption(f.Field, "assigned") }
 
 // Deferred reports whether the field has the tag `hrun:"deferred"`.
-func (f FlatField) Deferred() bool { return hasOption(f.Field, "deferred") }
+func (f FlatField) Deferred() bool { return HasOption(f.Field, "deferred") }
 
 // OfAnsible reports whether the field is named after a fact or another of Ansible's own variables.
 // The prefix of a role does not make it one.

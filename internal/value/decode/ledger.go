@@ -131,7 +131,7 @@ type Parameter struct {
 	Name     string // a path such as "servers[0].port"
 	Value    reflect.Value
 	Required bool
-	Derived  bool // it has the tag `hrun:"derived"`: the recipe's Build fits its default to the inventory
+	Derived  bool // the recipe's Build fits its default to the inventory: it has the tag `hrun:"derived"` or `hrun:"follows"`
 
 	Of  reflect.Type // its struct
 	Key string       // its name there
@@ -159,7 +159,7 @@ func Parameters(v reflect.Value, skipped map[reflect.Type]bool) (all []Parameter
 			for f, inner := range v.Fields() {
 				key, named := FieldName(f)
 				if named && !skipped[f.Type] {
-					all = append(all, Parameter{join(name, key), inner, IsRequired(f), hasOption(f, "derived"), v.Type(), key})
+					all = append(all, Parameter{join(name, key), inner, IsRequired(f), HasOption(f, "derived") || HasOption(f, "follows"), v.Type(), key})
 					visit(inner, join(name, key))
 				} else if f.IsExported() && f.Anonymous && yamlName(f) == "" {
 					visit(inner, name)
@@ -170,9 +170,6 @@ func Parameters(v reflect.Value, skipped map[reflect.Type]bool) (all []Parameter
 	visit(v, "")
 	return all
 }
-
-// Follows reports whether a field has the tag `hrun:"follows"`: its default depends on another parameter.
-func Follows(f reflect.StructField) bool { return hasOption(f, "follows") }
 
 // IsGroup reports whether a type is a struct that is decoded field by field.
 func IsGroup(t reflect.Type) bool {

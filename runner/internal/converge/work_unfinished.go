@@ -7,6 +7,7 @@ import (
 )
 
 // WarnOfUnfinishedUpdates names the work that an earlier run has left unfinished, and this one too. Call it after all stages.
+// A check shows that work as planned instead.
 func (f *Fleet) WarnOfUnfinishedUpdates() {
 	if f.cfg.Check {
 		return
@@ -14,13 +15,13 @@ func (f *Fleet) WarnOfUnfinishedUpdates() {
 	for _, h := range f.Hosts() {
 		for _, p := range h.parts {
 			if !p.withdrawn && !h.Elsewhere() {
-				p.warnOfUnfinished()
+				p.warnOfUnfinishedUpdate()
 			}
 		}
 	}
 }
 
-func (p *Part) warnOfUnfinished() {
+func (p *Part) warnOfUnfinishedUpdate() {
 	for _, work := range p.steps.Unfinished {
 		ends := slices.DeleteFunc(descendants(p.work), func(it *item) bool { return !slices.Contains(work.Ends, it.step.Title) })
 		isLeftOut := len(ends) == 0 // the filter has warned

@@ -69,6 +69,16 @@ func TestClusterWithoutItsParametersWarns(t *testing.T) {
 	}
 }
 
+func TestClusterWarnsOfAnyParameterThatItLacks(t *testing.T) {
+	for _, parameters := range []string{"device: {timeout: 6s}", "failover: {crash: 30s}", "nic: '{{ inventory_hostname }}'"} {
+		inv := recipestest.Inventory(t, strings.Replace(twoClusters, "vip: 192.168.4.21/27", parameters, 1))
+		warnings := strings.Join(recipestest.Build(t, inv, including{hapx.Recipe{}.WithDefaults()}).Warnings, "\n")
+		if !strings.Contains(warnings, "the inventory sets hapx") {
+			t.Errorf("with %s: %s", parameters, warnings)
+		}
+	}
+}
+
 func TestClusterThatTheProgramHasDecoded(t *testing.T) {
 	inv, r := recipestest.Inventory(t, twoClusters), hapx.Recipe{}
 	err := inv.Parameters("hapx", &r)
