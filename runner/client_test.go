@@ -116,7 +116,7 @@ func TestClientErrorsAreOneMaskedLine(t *testing.T) {
 		p.AddError(fmt.Errorf("correct-horse: %w", io.EOF))
 		return nil
 	}))
-	if !errors.Is(err, io.EOF) || err.Error() != "two lines; (secret): EOF" {
+	if !errors.Is(err, io.EOF) || err.Error() != "two; lines; (secret): EOF" {
 		t.Errorf("got %q", err)
 	}
 	_, err = c.Check(t.Context(), recipe(func(*recipes.Play) error { panic("correct-horse") }))

@@ -116,17 +116,15 @@ func (e *RunError) Error() string {
 	return strings.Join(texts, "; ")
 }
 
-var lineBreaks = lazyregexp.New(`\s*[\r\n]\s*`)
+var (
+	lineBreaks = lazyregexp.New(`\s*[\r\n]\s*`)
+	beforeItem = lazyregexp.New(`([^\s.,:;!?(\[{])\s*\n[ \t]+`)
+)
 
-// oneLine joins the lines of a text. One that ends without punctuation gets a semicolon.
+// oneLine joins the lines of a text. An indented one is an item of a list, so it follows a semicolon.
 func oneLine(text string) string {
-	lines := lineBreaks().Split(strings.TrimSpace(text), -1)
-	for i, line := range lines[:len(lines)-1] {
-		if strings.TrimRight(line, ".,:;!?([{") == line {
-			lines[i] += ";"
-		}
-	}
-	return strings.Join(lines, " ")
+	text = beforeItem().ReplaceAllString(strings.TrimSpace(text), "$1; ")
+	return lineBreaks().ReplaceAllString(text, " ")
 }
 
 // Unwrap returns the elements.
