@@ -56,9 +56,9 @@ type Part struct {
 // knows from this that the host may be out of service.
 type Unfinished struct {
 	Name    string // as in "a release of shop"
-	Repeats bool   // the host has had the work of this run before, and has not finished it
+	Repeats bool   // an earlier run has begun the same work as this one
 
-	Ends []string // the titles of the tasks of which any one finishes it, if it succeeds
+	Ends []string // titles of tasks; the work is finished once one of them succeeds
 }
 
 // HostStage is one host's work in a stage.

@@ -82,7 +82,8 @@ func (r Recipe) credentials(secrets recipes.Secrets) (qdevice.Credentials, error
 	return qdevice.Credentials{Authority: authority, Valid: r.Device.Valid}, err
 }
 
-// warnOfEarlyDefaults finds the device timeouts of a recipe that has got its defaults before its token.
+// warnOfEarlyDefaults warns if the device still has the timeouts for the default token, because
+// WithDefaults was called before a longer token was set.
 func (r Recipe) warnOfEarlyDefaults(p *recipes.Play) {
 	usual := Recipe{}.WithDefaults()
 	hasUsualTimeouts := r.Device.Timeout == usual.Device.Timeout && r.Device.SyncTimeout == usual.Device.SyncTimeout
@@ -90,7 +91,7 @@ func (r Recipe) warnOfEarlyDefaults(p *recipes.Play) {
 		return
 	}
 	var set Recipe
-	_ = binding.Peek(p.Inventory, r.Variable(), &set) // whoever has decoded it has reported the errors
+	_ = binding.Peek(p.Inventory, r.Variable(), &set) // an invalid variable is reported where it is decoded
 	if set.Device.Timeout == 0 {
 		p.Warn("%s", warning.DerivedDefault.Labelf("%s: the timeouts in device are the defaults for a token of %v, although corosync.token is %v; "+
 			"set them in the inventory, or call WithDefaults only after the parameters are set", r.Variable(), usual.Corosync.Token, r.Corosync.Token))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/firstrun"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/archive"
 	"github.com/hrun-dev/hrun/tasks/command"
@@ -38,7 +39,7 @@ func outputAfterEdit(earlier, later tasks.Task) (output string, differs bool) {
 		return newHostOutput(later), true
 	case err != nil && !sameProbe: // the sample lacks an answer
 		return program.UnknownDifference, true
-	case err != nil, !change.Empty(), !isBuiltIn(later):
+	case err != nil, !change.Empty(), !firstrun.IsBuiltIn(later):
 		return left, true
 	case !sameProbe && altersOtherFiles(earlier, later):
 		return "", false
@@ -66,7 +67,7 @@ func byValue(t tasks.Task) tasks.Task {
 	if v.Kind() != reflect.Pointer || v.IsNil() {
 		return t
 	}
-	if value, is := v.Elem().Interface().(tasks.Task); is && isBuiltIn(value) {
+	if value, is := v.Elem().Interface().(tasks.Task); is && firstrun.IsBuiltIn(value) {
 		return value
 	}
 	return t
@@ -114,10 +115,6 @@ func newHostOutput(t tasks.Task) string {
 	}
 	before, _ := sampleOf(t)
 	return before
-}
-
-func isBuiltIn(t tasks.Task) bool {
-	return strings.HasPrefix(reflect.TypeOf(t).PkgPath(), program.Module+"tasks/")
 }
 
 // altersOtherFiles reports whether two tasks have no file in common, as after a move to another file of settings.

@@ -22,13 +22,17 @@ import (
 // Recipes returns the built-in recipes in display order.
 func Recipes() []cli.Recipe {
 	timed := binding.Defaults(hapx.Recipe{}) // without the limits and timeouts that Build derives from the inventory
+	cluster := hapx.Recipe{}.WithDefaults()
+	check := verify.Recipe{}.WithDefaults()
+	retire := hapxretire.Recipe{}.WithDefaults()
+	cluster.Device, check.Device, retire.Device = timed.Device, timed.Device, timed.Device
 
 	all := []cli.Recipe{
-		cli.Of("hapx", "HAProxy on two or more nodes, with a VIP managed by Pacemaker", timed),
-		cli.Of("hapx/verify", "check the health of a hapx cluster (read-only)", binding.Defaults(verify.Recipe{})),
+		cli.Of("hapx", "HAProxy on two or more nodes, with a VIP managed by Pacemaker", cluster),
+		cli.Of("hapx/verify", "check the health of a hapx cluster (read-only)", check),
 		cli.Of("hapx/failover", "test failover of a hapx cluster and measure the downtime", hapxfailover.Recipe{Recipe: timed}),
 		cli.Of("hapx/upgrade", "rolling package upgrade of a hapx cluster", upgrade.Recipe{Recipe: timed}),
-		cli.Of("hapx/retire", "stop a hapx cluster and remove it from its nodes", binding.Defaults(hapxretire.Recipe{})),
+		cli.Of("hapx/retire", "stop a hapx cluster and remove it from its nodes", retire),
 		cli.Of("busybox", "a lab bastion with DNS, DHCP and SSH access to the machines", busybox.Recipe{}.WithDefaults()),
 		cli.Of("busybox/down", "remove the routes that busybox added to the control node", busybox.Down{}.WithDefaults()),
 		cli.Of("vm", "create machines with systemd-nspawn, QEMU or VirtualBox", vm.Recipe{}.WithDefaults()),

@@ -146,8 +146,7 @@ func (d declaration) readsOnlyNeeds() bool {
 	if d.step.Task == nil || effect.Altering(d.Effects, false) == effect.Network {
 		return false
 	}
-	isBuiltIn := strings.HasPrefix(reflect.TypeOf(d.step.Task).PkgPath(), program.Module+"tasks/")
-	return isBuiltIn && slices.ContainsFunc(d.Alters, func(r effect.Resource) bool { return isFile(r) || r.Kind == effect.Unit })
+	return IsBuiltIn(d.step.Task) && slices.ContainsFunc(d.Alters, func(r effect.Resource) bool { return isFile(r) || r.Kind == effect.Unit })
 }
 
 // onlyLooksFor reports whether an account is the group with the name of the task's user, which is always
@@ -178,4 +177,9 @@ func (d declaration) needsParent(altered string) bool {
 	_, err := d.step.Task.Plan(strings.Replace(d.sample, "absent\n", "missing\n", 1))
 	missing, ok := errors.AsType[*file.MissingError](err)
 	return ok && missing.Directory == path.Dir(altered)
+}
+
+// IsBuiltIn reports whether a task is a value of one of hrun's own types.
+func IsBuiltIn(t tasks.Task) bool {
+	return strings.HasPrefix(reflect.TypeOf(t).PkgPath(), program.Module+"tasks/")
 }

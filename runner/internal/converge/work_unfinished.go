@@ -6,8 +6,8 @@ import (
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 )
 
-// WarnOfUnfinishedUpdates names the work that an earlier run has left unfinished, and this one too. Call it after all stages.
-// A check shows that work as planned instead.
+// WarnOfUnfinishedUpdates names the work that an earlier run has begun, and that this run has not finished either.
+// Call it after all stages. A check shows that work as planned instead.
 func (f *Fleet) WarnOfUnfinishedUpdates() {
 	if f.cfg.Check {
 		return
