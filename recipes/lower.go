@@ -75,7 +75,7 @@ func (l *lowering) part(of *part) *program.Part {
 	p := &program.Part{Work: l.steps(of.Work), End: l.steps(of.Passed), Titles: l.host.titles, Unfiltered: l.host.allStages}
 	if r := of.Rolling; r != nil {
 		p.Rank, p.Batches, p.MaxFail = r.Rank, r.batches(), r.MaxFail
-		p.Unfinished = program.UnfinishedOf(l.host)
+		p.Outages = program.OutagesOf(l.host)
 		p.Caller = l.host.rollingAt
 		if p.Caller == 0 && len(p.Work) > 0 {
 			p.Caller = p.Work[0].Caller

@@ -5,9 +5,9 @@ import "cmp"
 // InPlay, embedded in a host under an unexported name, lets only hrun's own packages find the
 // host's play, say which line its work is from, and say that its update is unfinished.
 type InPlay[P any] struct {
-	play       *P
-	from       Caller // see [AddFrom]
-	unfinished []Unfinished
+	play    *P
+	from    Caller // see [AddFrom]
+	outages []Outage
 }
 
 // NewInPlay returns an InPlay that follows a host's own field.
@@ -38,14 +38,14 @@ func AddFrom(host attributed, place Caller) (done func()) {
 // PlaceFor returns the place for work that a host gets from a caller.
 func PlaceFor(host attributed, caller Caller) Caller { return cmp.Or(*host.addedFrom(), caller) }
 
-func (in *InPlay[P]) unfinishedWork() *[]Unfinished { return &in.unfinished }
+func (in *InPlay[P]) addedOutages() *[]Outage { return &in.outages }
 
-type updated interface{ unfinishedWork() *[]Unfinished }
+type updated interface{ addedOutages() *[]Outage }
 
-// AddUnfinished adds to [Part.Unfinished], for the rolling update of a host's stage.
-func AddUnfinished(host updated, work Unfinished) {
-	*host.unfinishedWork() = append(*host.unfinishedWork(), work)
+// AddOutage adds to [Part.Outages], for the rolling update of a host's stage.
+func AddOutage(host updated, o Outage) {
+	*host.addedOutages() = append(*host.addedOutages(), o)
 }
 
-// UnfinishedOf returns the work from [AddUnfinished].
-func UnfinishedOf(host updated) []Unfinished { return *host.unfinishedWork() }
+// OutagesOf returns those from [AddOutage].
+func OutagesOf(host updated) []Outage { return *host.addedOutages() }

@@ -41,7 +41,7 @@ type Part struct {
 	MaxFail             Limit
 	Caller              Caller // of Host.RollingUpdate, or of its first handler
 
-	Unfinished []Unfinished
+	Outages []Outage
 
 	Flattened []*Part // those that [Flatten] has made it from
 
@@ -52,13 +52,15 @@ type Part struct {
 	Unfiltered func() []HostStage
 }
 
-// Unfinished is work of a rolling update that a host's facts show to be unfinished. An update without a marker only
-// knows from this that the host may be out of service.
-type Unfinished struct {
-	Name    string // as in "a release of shop"
-	Repeats bool   // an earlier run has begun the same work as this one
+// Outage is the part of a rolling update in which a service may be down. An update without a marker only knows from
+// this that the host may be out of service.
+type Outage struct {
+	Warning string // for a run that leaves the host in it
+	Ongoing bool   // the host's facts show that it has begun before this run
+	Repeats bool   // an earlier run has begun it for the same work
 
-	Ends []string // titles of tasks; the work is finished once one of them succeeds
+	// Titles of tasks. It begins once one of the first has a change, and ends once one of the others succeeds.
+	Begins, Ends []string
 }
 
 // HostStage is one host's work in a stage.

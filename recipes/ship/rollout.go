@@ -36,7 +36,7 @@ func (r rollout) add(h *recipes.Host, installation []tasks.Task) {
 	if !r.found.unfinished { // a failure here would leave an unchecked release running
 		r.testDropIns(h, append(r.dropInWriters(h.Work), h.Work[len(h.Work)-1]))
 	}
-	r.noteUnfinished(h)
+	program.AddOutage(h, r.outage())
 	program.AddLeftOut(program.PlayOf(h).Context(), r.ifLeftOut(h, guard.String()))
 	if r.Release == "" && slices.Contains(r.found.present, r.to.name) {
 		h.Task(r.added())
@@ -89,20 +89,24 @@ func (r rollout) add(h *recipes.Host, installation []tasks.Task) {
 	r.testLaterWork(h)
 }
 
-// noteUnfinished lets the host go first if its service may be down, and get a warning if the run leaves it so.
-func (r rollout) noteUnfinished(h *recipes.Host) {
-	if !r.found.unfinished && !r.found.otherProcess {
-		return
-	}
-	program.AddUnfinished(h, program.Unfinished{
-		Name:    "a release of " + r.Name,
-		Repeats: slices.Contains(r.found.present, r.to.name) && !slices.Contains(r.found.healthyNames(), r.to.name),
+// outage lets the host go first if its service may be down, and get a warning if the run leaves it so.
+func (r rollout) outage() program.Outage {
+	isUnfinished := r.found.unfinished || r.found.otherProcess
+	o := program.Outage{
+		Warning: "a release of " + r.Name + " is still unfinished, so its service may be down; apply again",
+		Ongoing: isUnfinished || r.found.down,
+		Repeats: isUnfinished && slices.Contains(r.found.present, r.to.name) && !slices.Contains(r.found.healthyNames(), r.to.name),
+		Begins:  []string{systemd.UnitFile{Name: r.unitName()}.String()},
 		Ends: []string{
 			healthy{service: r.Service}.await().String(),
 			healthy{service: r.Service, again: true}.await().String(),
 			r.unlink().String(),
 		},
-	})
+	}
+	if r.found.down && !isUnfinished {
+		o.Warning = r.Name + " was not running before this run, and has not become healthy"
+	}
+	return o
 }
 
 func (r rollout) unlink() tasks.Task { return file.Absent{Path: r.currentLink()} }

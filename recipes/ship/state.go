@@ -32,6 +32,7 @@ type state struct {
 	restartPending bool
 	overridden     bool // a drop-in overrides the installed release
 	otherProcess   bool // the process is not that of the installed unit
+	down           bool // the installed unit is not active
 	credentials    bool // the unit of a release has LoadCredential= or a similar setting
 }
 
@@ -83,6 +84,7 @@ if [ -f "$installed" ]; then
 		running=${cwd#` + releases + `/}
 		grep -qF "/releases/${running%%/*}/" "$installed" || echo other-process ;;
 	esac
+	systemctl is-active --quiet ` + sh.Word(s.unitName()) + ` || echo down
 fi
 `
 }
@@ -134,6 +136,8 @@ func (s Service) parse(printed string) (found state, err error) {
 			found.restartPending = true
 		case "other-process":
 			found.otherProcess = true
+		case "down":
+			found.down = true
 		case "conflict":
 			return found, errors.New(value)
 		case "history":

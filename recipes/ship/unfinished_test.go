@@ -19,8 +19,8 @@ func TestSurveyComparesTheInstalledUnit(t *testing.T) {
 	for _, c := range []struct{ installed, latest, running, want string }{
 		{"", "", "", ""},
 		{"a-1", "a-1", "a-1", ""},
-		{"a-1", "a-1", "", ""},
-		{"a-1", "", "", "unfinished"},
+		{"a-1", "a-1", "", "down"},
+		{"a-1", "", "", "unfinished down"},
 		{"b-1", "a-1", "b-1", "unfinished"},
 		{"b-1", "a-1", "a-1", "unfinished other-process"},
 		{"a-1", "a-1", "a-10", "other-process"},
@@ -33,7 +33,7 @@ func TestSurveyComparesTheInstalledUnit(t *testing.T) {
 			files["opt/app/healthy"] = &fstest.MapFile{Data: []byte(historyText([]string{c.latest}))}
 			files["opt/app/releases/"+c.latest+unitFile] = &fstest.MapFile{Data: []byte(s.unit(c.latest))}
 		}
-		stubs := `systemctl() { echo 1; }; readlink() { [ -z "$RUNNING" ] || echo "opt/app/releases/$RUNNING/files"; }` + "\n"
+		stubs := `systemctl() { [ "$1" = show ] && echo 1 || [ -n "$RUNNING" ]; }; readlink() { [ -z "$RUNNING" ] || echo "opt/app/releases/$RUNNING/files"; }` + "\n"
 		script := strings.NewReplacer("/etc/", "etc/", "/opt/", "opt/").Replace(string(s.readHistory() + s.findUnfinished()))
 		probe := exec.CommandContext(t.Context(), "sh", "-c", stubs+script)
 		probe.Dir = directory(t, files)
@@ -163,6 +163,8 @@ func TestUnfinishedHostsGoFirst(t *testing.T) {
 	}{
 		{nil, "unfinished", "c", "c"},
 		{nil, "other-process", "c", "c"},
+		{nil, "down", "c", "c"},
+		{canary, "down", "c d", "c"},
 		{nil, "restart-pending", "c", "a"},
 		{nil, "unfinished", "c d", "c"},
 		{canary, "unfinished", "c d", "c"},

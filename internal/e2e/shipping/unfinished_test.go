@@ -38,18 +38,16 @@ func TestLabUnfinishedHostsGoFirst(t *testing.T) {
 				interrupt()
 			}
 		})
-		_, _ = runner.New(boxes.Inventory, options).Apply(ctx, onAll{bad})
+		result, _ := runner.New(boxes.Inventory, options).Apply(ctx, onAll{bad})
 		interrupt()
+		wantOnlyWarning(t, result.Warnings, host+": a release of app is still unfinished")
 	}
 
 	result, err := client.Apply(t.Context(), onAll{bad})
 	if err == nil {
 		t.Fatal("the bad release has passed")
 	}
-	want := "c: a release of app is still unfinished"
-	if len(result.Warnings) != 1 || !strings.Contains(result.Warnings[0], want) {
-		t.Errorf("want only %q, got %q", want, result.Warnings)
-	}
+	wantOnlyWarning(t, result.Warnings, "c: a release of app is still unfinished")
 	result, _ = client.Apply(t.Context(), onAll{bad})
 	if len(result.Warnings) > 0 {
 		t.Errorf("after the last rollback: %q", result.Warnings)
@@ -57,7 +55,20 @@ func TestLabUnfinishedHostsGoFirst(t *testing.T) {
 	for _, host := range []string{"b", "c"} {
 		boxes.Sh(host, `systemctl is-active app && grep -qF "$(sed -n 2p /opt/app/healthy)" /etc/systemd/system/app.service`)
 	}
+
+	boxes.Sh("b", "systemctl stop app")
+	boxes.Sh("c", "systemctl stop app")
+	result, _ = client.Apply(t.Context(), onAll{bad})
+	wantOnlyWarning(t, result.Warnings, "c: app was not running before this run")
+	boxes.Sh("b", "systemctl is-active app")
 	if boxes.Sh("a", process) != serving {
 		t.Error("the only healthy host was restarted")
+	}
+}
+
+func wantOnlyWarning(t *testing.T, warnings []string, want string) {
+	t.Helper()
+	if len(warnings) != 1 || !strings.Contains(warnings[0], want) {
+		t.Errorf("want only %q, got %q", want, warnings)
 	}
 }

@@ -22,8 +22,8 @@ type Update struct {
 	Rank    int  // lower goes first
 
 	OfLaterStage bool `json:",omitempty"` // it is resumed without work, and a later stage has begun it
-	Unfinished   bool `json:",omitempty"` // it has [program.Unfinished] work
-	Repeats      bool `json:",omitempty"` // and this run only repeats that
+	Unfinished   bool `json:",omitempty"` // it is in a [program.Outage] from before this run
+	Repeats      bool `json:",omitempty"` // and this run only repeats the work of that
 
 	host   *Host
 	part   *Part
@@ -38,8 +38,9 @@ func (p *Part) Update(ctx context.Context) *Update {
 		return nil
 	}
 	p.begin(ctx)
-	u := &Update{host: p.Host, part: p, Unfinished: len(p.steps.Unfinished) > 0}
-	u.Repeats = u.Unfinished && !slices.ContainsFunc(p.steps.Unfinished, func(w program.Unfinished) bool { return !w.Repeats })
+	u := &Update{host: p.Host, part: p}
+	u.Unfinished = slices.ContainsFunc(p.steps.Outages, func(o program.Outage) bool { return o.Ongoing })
+	u.Repeats = u.Unfinished && !slices.ContainsFunc(p.steps.Outages, func(o program.Outage) bool { return o.Ongoing && !o.Repeats })
 	u.host.attempt(ctx, p.first(), func() error {
 		if err := u.probe(ctx); err != nil || !u.due() {
 			return err

@@ -118,7 +118,7 @@ func (r *run) finish(ctx context.Context, stages []*recipes.Stage, err error) (r
 		r.fleet.WarnOfLeftovers()
 	}
 	r.fleet.RecordSequels(ctx)
-	r.fleet.WarnOfUnfinishedUpdates()
+	r.fleet.WarnOfOutages()
 	r.fleet.WarnOfIrreversible()
 	r.fleet.WarnOfShownSecrets()
 	r.scheduler.Finish(ctx)
