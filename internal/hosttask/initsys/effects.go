@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 // definitions returns the files that may define the service. The first is the place of a mask.
@@ -86,11 +87,10 @@ func (s service) Apply(got string, state effect.State) error {
 	}
 	active, file := p["ActiveState"], p["UnitFileState"]
 	for _, step := range c.Steps {
-		lasts := p["Type"] != "oneshot" || p["RemainAfterExit"] == "yes"
 		switch {
 		case step.Field == "boot" && slices.Contains([]string{"enabled", "disabled"}, file):
 			file = step.Want
-		case step.Field != "state" || s.NoBlock || !lasts:
+		case step.Field != "state" || s.NoBlock || isOneShot(p):
 			return effect.ErrUnpredictable
 		case step.Want == Stopped:
 			active = "inactive"
@@ -100,4 +100,27 @@ func (s service) Apply(got string, state effect.State) error {
 	}
 	state.SetValue(s.resource(got), ForecastMark+"ActiveState="+active+"\nUnitFileState="+file+"\n")
 	return nil
+}
+
+func isOneShot(properties map[string]string) bool {
+	return properties["Type"] == "oneshot" && properties["RemainAfterExit"] != "yes"
+}
+
+// mayBeJob reports whether a unit may end by itself once its work is done.
+func mayBeJob(properties map[string]string) bool {
+	isPlain := slices.Contains([]string{"simple", "exec", "idle"}, properties["Type"])
+	return isOneShot(properties) || isPlain && properties["Restart"] == "no" && properties["RemainAfterExit"] != "yes"
+}
+
+// RestoresState reports whether the change stops a service or starts a daemon, so that it does no work twice.
+// An init script does not tell whether it is a daemon.
+func (s service) RestoresState(got string) bool {
+	c, _ := s.Plan(got) // an error has no steps
+	switch {
+	case !slices.ContainsFunc(c.Steps, func(step tasks.Step) bool { return step.Field == "state" }):
+		return false
+	case s.State == Started:
+		return strings.HasPrefix(got, Systemd+"\n") && !mayBeJob(values(got))
+	}
+	return s.State == Stopped
 }

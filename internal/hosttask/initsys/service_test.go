@@ -85,3 +85,27 @@ func TestUnknownStatusIsNotStopped(t *testing.T) {
 		}
 	}
 }
+
+func TestRestoresState(t *testing.T) {
+	const inactive = "systemd\nLoadState=loaded\nActiveState=inactive\n"
+	for _, c := range []struct {
+		state, got string
+		want       bool
+	}{
+		{Started, inactive + "Type=forking\nRestart=no\n", true},
+		{Started, inactive + "Type=simple\nRestart=on-failure\n", true},
+		{Started, inactive + "Type=oneshot\nRestart=no\nRemainAfterExit=yes\n", true},
+		{Started, inactive, true}, // a timer has no type
+		{Started, inactive + "Type=oneshot\nRestart=on-failure\n", false},
+		{Started, inactive + "Type=simple\nRestart=no\n", false},
+		{Started, "sysv\nstatus=stopped\nrunlevels=\n", false},
+		{Restarted, inactive + "Type=forking\n", false},
+		{Stopped, "sysv\nstatus=started\nrunlevels=\n", true},
+		{Stopped, inactive, false},
+	} {
+		s := service{Name: "web", Scope: "system", State: c.state}
+		if s.RestoresState(c.got) != c.want {
+			t.Errorf("%+v: got the opposite", c)
+		}
+	}
+}

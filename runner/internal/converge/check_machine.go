@@ -196,17 +196,8 @@ func (h *Host) expectedFiles(user string) (all []effect.Resource) {
 }
 
 // effects returns what the item's task declares. Work that is not known, or panics, may alter any path.
-func (it *item) effects(got string) (e effect.Effects) {
-	if it.task == nil {
-		return effect.Effects{Alters: effect.Path.All()}
-	}
-	panicked := fault.Protect(func() error {
-		e, _ = effect.Of(it.task, got)
-		return nil
-	})
-	if panicked != nil {
-		return effect.Effects{Alters: effect.Path.All()}
-	}
+func (it *item) effects(got string) effect.Effects {
+	e := it.declaredEffects(got)
 	if model, _ := effect.ModelOf(e); model != nil && it.host.fleet.cfg.FallbackPlan != nil { // a simulated host has no files to plan from
 		e = effect.Manages(effect.Undeclared.Of(it.task.String()))
 	}
@@ -215,6 +206,18 @@ func (it *item) effects(got string) (e effect.Effects) {
 		host = it.step.On.Name
 	}
 	e.Reads, e.Alters = ofHost(host, e.Reads), ofHost(host, e.Alters)
+	return e
+}
+
+// declaredEffects returns any file as altered if the task is not built yet, or panics.
+func (it *item) declaredEffects(got string) effect.Effects {
+	e := effect.Effects{Alters: effect.Path.All()}
+	if it.task != nil {
+		_ = fault.Protect(func() error {
+			e, _ = effect.Of(it.task, got)
+			return nil
+		})
+	}
 	return e
 }
 

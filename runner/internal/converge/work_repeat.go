@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/tasks"
@@ -11,12 +12,12 @@ import (
 
 // withoutSecondRun keeps a step that repeats a script from running it twice, and from failing: the tasks between
 // the two may well have removed what only the script needed. A timeout still fails, as it ends the probes after it.
-// It treats any other work that always runs like a script.
+// It treats any other work that always runs like a script, unless that only restores a state.
 func (p plan) withoutSecondRun() plan {
 	it := p.item
 	rule := it.step.RepeatsWork
 	limited := it.step.RepeatsScript || p.change.Always && !p.onlyRestored()
-	if rule == program.WheneverDue || !limited || p.inSync() || it.mayHaveRun || it.seen.TimedOut() {
+	if rule == program.WheneverDue || !limited || p.inSync() || it.mayHaveRun || it.seen.TimedOut() || p.restoresState() {
 		return p
 	}
 	if rule == program.IfNotYetRun && p.err == nil && !it.hasBusyNamesake() {
@@ -31,6 +32,17 @@ func (p plan) withoutSecondRun() plan {
 		held.change = warnOnly("%s is due at a later call of Do, but does not run there; to run it, use Task instead of Do", it.task)
 	}
 	return held
+}
+
+// restorer is the model of a task that does not verify its change, but can tell whether it is safe to repeat.
+type restorer interface {
+	RestoresState(got string) bool
+}
+
+func (p plan) restoresState() bool {
+	model, _ := effect.ModelOf(p.item.declaredEffects(p.from))
+	r, is := model.(restorer)
+	return is && p.err == nil && r.RestoresState(p.from)
 }
 
 func warnOnly(format string, args ...any) tasks.Change {
