@@ -95,7 +95,7 @@ func (r rollout) outage() program.Outage {
 	o := program.Outage{
 		Warning: "a release of " + r.Name + " is still unfinished, so its service may be down; apply again",
 		Ongoing: isUnfinished || r.found.down,
-		Repeats: isUnfinished && slices.Contains(r.found.present, r.to.name) && !slices.Contains(r.found.healthyNames(), r.to.name),
+		Repeats: slices.Contains(r.found.inUse, r.to.name) && !slices.Contains(r.found.healthyNames(), r.to.name),
 		Begins:  []string{systemd.UnitFile{Name: r.unitName()}.String()},
 		Ends: []string{
 			healthy{service: r.Service}.await().String(),

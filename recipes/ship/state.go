@@ -25,6 +25,7 @@ type state struct {
 	sameSecrets []string  // those whose secrets are the service's
 	healthy     []release // those in the history, the latest first
 	history     string    // the text of that file
+	inUse       []string  // those of an unfinished unit, and of another process than the unit's
 	updates     []string  // the markers of the rolling updates that earlier runs have not finished
 
 	otherSecrets   bool // a release has secrets that are not the service's
@@ -78,11 +79,12 @@ func (s Service) findUnfinished() sh.Script {
 	return `installed=` + sh.Word("/etc/systemd/system/"+s.unitName()) + `
 if [ -f "$installed" ]; then
 	latest=` + releases + `/$(printf '%s\n' "$history" | sed -n 2p)` + unitFile + `
-	[ -f "$latest" ] && [ "$(cat "$latest")" = "$(cat "$installed")" ] || echo unfinished
+	[ -f "$latest" ] && [ "$(cat "$latest")" = "$(cat "$installed")" ] ||
+		echo unfinished $(sed -n 's|^WorkingDirectory=.*/releases/\([0-9a-f-]*\)/.*|\1|p' "$installed")
 	cwd=$(readlink "/proc/$(systemctl show --value -p MainPID ` + sh.Word(s.unitName()) + `)/cwd")
 	case $cwd in ` + releases + `/*)
 		running=${cwd#` + releases + `/}
-		grep -qF "/releases/${running%%/*}/" "$installed" || echo other-process ;;
+		grep -qF "/releases/${running%%/*}/" "$installed" || echo "other-process ${running%%/*}" ;;
 	esac
 	systemctl is-active --quiet ` + sh.Word(s.unitName()) + ` || echo down
 fi
@@ -128,6 +130,7 @@ func (s Service) parse(printed string) (found state, err error) {
 			found.lacksCurl = true
 		case "unfinished":
 			found.unfinished = true
+			found.inUse = append(found.inUse, value)
 		case "overridden":
 			found.overridden = true
 		case "update":
@@ -136,6 +139,7 @@ func (s Service) parse(printed string) (found state, err error) {
 			found.restartPending = true
 		case "other-process":
 			found.otherProcess = true
+			found.inUse = append(found.inUse, value)
 		case "down":
 			found.down = true
 		case "conflict":

@@ -20,10 +20,10 @@ func TestSurveyComparesTheInstalledUnit(t *testing.T) {
 		{"", "", "", ""},
 		{"a-1", "a-1", "a-1", ""},
 		{"a-1", "a-1", "", "down"},
-		{"a-1", "", "", "unfinished down"},
-		{"b-1", "a-1", "b-1", "unfinished"},
-		{"b-1", "a-1", "a-1", "unfinished other-process"},
-		{"a-1", "a-1", "a-10", "other-process"},
+		{"a-1", "", "", "unfinished a-1 down"},
+		{"b-1", "a-1", "b-1", "unfinished b-1"},
+		{"b-1", "a-1", "a-1", "unfinished b-1 other-process a-1"},
+		{"a-1", "a-1", "a-10", "other-process a-10"},
 	} {
 		files := fstest.MapFS{}
 		if c.installed != "" {
@@ -156,7 +156,9 @@ func TestSurveyFindsPendingWork(t *testing.T) {
 
 func TestUnfinishedHostsGoFirst(t *testing.T) {
 	canary := recipes.Batches{recipes.Hosts(1), recipes.Hosts(2)}
-	sameRelease := "unfinished\nrelease " + nameOn(t, "", app(asItIs)) + "\nsame"
+	name := nameOn(t, "", app(asItIs))
+	uploaded := "\nrelease " + name + "\nsame"
+	sameRelease := "unfinished " + name + uploaded
 	for _, c := range []struct {
 		serial           recipes.Batches
 		survey, on, want string
@@ -170,6 +172,8 @@ func TestUnfinishedHostsGoFirst(t *testing.T) {
 		{canary, "unfinished", "c d", "c"},
 		{canary, sameRelease, "c d", "c d"},
 		{canary, sameRelease, "b c d", "b"},
+		{canary, "other-process " + name + uploaded, "c d", "c d"},
+		{canary, "unfinished 0b-1" + uploaded, "c d", "c"},
 	} {
 		known := recipes.Facts{}
 		hosts := []string{"a", "b", "c", "d"}
