@@ -26,10 +26,15 @@ import (
 // The earlier release of a ship.Service is the healthy one, to which a host rolls back.
 //
 // A file that neither play writes counts as empty, so an edited file.Replace shows no work there.
-// The tasks that a function of [recipes.Host.After] adds find a new host.
+// Likewise, only what the plays make is there for a drop-in with Only or a grant with Exact to remove.
+//
+// The functions of [recipes.Host.After] in the earlier play are called at the first Check or Apply, with
+// what [World.Prints] and [World.Outputs] have set by then. To simulate a host that has changed since, call Prints for
+// the tasks that they add, too. If the earlier play fails there, the test logs that, and the remaining ones find a new host.
 func SimulateAfter(t testing.TB, earlier, play *recipes.Play) *World {
 	t.Helper()
 	before, w := Simulate(t, earlier), Simulate(t, play)
+	first := earlier
 	if len(earlier.Needs()) > 0 || before.framed { // only a run shows all its stages, or what its YAML does
 		before.order.unknown = true // its hosts need not have been new
 		before.Apply()
@@ -50,13 +55,47 @@ func SimulateAfter(t testing.TB, earlier, play *recipes.Play) *World {
 	w.unseen = before.unseen
 	w.refresh()
 	w.earlier = earlier
+	w.past = past{met: map[heir]bool{}, heirs: map[string][]ownedStep{}}
+	if hasAfter(earlier) {
+		w.past.unrehearsed = first
+	}
 	w.inherit()
 	return w
 }
 
+// past relates the steps of the earlier play to those of the later one.
+type past struct {
+	unrehearsed *recipes.Play // the earlier play, until the tasks of its After are known
+	added       []ownedStep   // those tasks
+
+	namesakes map[[2]string][]place  // of the earlier play, by host and name
+	steps     map[string][]ownedStep // its plain and its added steps, by the host that runs them
+	later     map[string][]ownedStep // the plain steps of the later play
+	heirs     map[string][]ownedStep // the steps that its runs have added
+	met       map[heir]bool          // the same
+}
+
+// heir is a task of the later play.
+type heir struct {
+	at
+	name string
+}
+
+// edition is the steps that one host runs before and after an edit of the recipe.
+type edition struct {
+	host           string
+	earlier, later []ownedStep
+	first          int // the later ones before this have inherited
+}
+
+// isHeir reports whether a later step has yet to see what the earlier ones have left.
+func (w *World) isHeir(e edition, i int) bool {
+	return i >= e.first && !w.matched[[2]string{e.later[i].owner, e.later[i].Title}]
+}
+
 // inherit lets the tasks that are new to the world see what the earlier play has left.
 func (w *World) inherit() {
-	namesakes := workOf(w.earlier)
+	w.listSteps()
 	for host, part := range partsOf(w.earlier) {
 		skipped := rescuesOf(part)
 		for s := range stepsOf(part) {
@@ -68,18 +107,41 @@ func (w *World) inherit() {
 				w.order.assume(hostOf(host, s), s.Task)
 			}
 			if key := [2]string{host, s.Title}; !skipped[s] && !w.matched[key] {
-				w.applied(host, s, namesakes[key])
+				w.applied(host, s, w.work()[key])
 			}
 		}
 	}
-	earlier := plainSteps(w.earlier)
-	w.inheritFiles(earlier)
-	w.inheritPackages(earlier, namesakes)
+	for _, s := range w.past.added {
+		if key := [2]string{s.owner, s.Title}; !w.matched[key] {
+			w.applied(s.owner, s.Step, w.work()[key])
+		}
+	}
+	for host, later := range w.past.later {
+		w.inheritEdits(edition{host: host, earlier: w.past.steps[host], later: later})
+	}
 	if w.rebuild != nil || len(w.facts.samples) > 0 {
 		for key := range w.work() {
 			w.matched[key] = true
 		}
 	}
+}
+
+func (w *World) listSteps() {
+	p := &w.past
+	p.namesakes, p.steps, p.later = workOf(w.earlier), plainSteps(w.earlier), plainSteps(w.play)
+	for _, s := range p.added {
+		key, host := [2]string{s.owner, s.Title}, hostOf(s.owner, s.Step)
+		p.namesakes[key] = append(p.namesakes[key], places(s.owner, s.Step)...)
+		p.steps[host] = append(p.steps[host], s)
+	}
+}
+
+// inheritEdits shows the later steps what their namesakes cannot.
+func (w *World) inheritEdits(e edition) {
+	w.inheritFiles(e)
+	w.inheritPackages(e)
+	w.inheritOpposites(e)
+	w.inheritDatabases(e)
 }
 
 func rescuesOf(part *program.Part) map[*program.Step]bool {
@@ -94,16 +156,16 @@ func rescuesOf(part *program.Part) map[*program.Step]bool {
 	return rescues
 }
 
-// applied lets the tasks with the name of an earlier play's step see what that has left. Namesakes are all the steps of
-// that name in the earlier play.
-func (w *World) applied(host string, s *program.Step, namesakes []place) {
+// applied lets the later tasks with the name of an earlier play's step see what that has left.
+func (w *World) applied(host string, s *program.Step, later []place) {
+	namesakes := w.past.namesakes[[2]string{host, s.Title}]
 	for _, done := range places(host, s) {
 		if !hasSample(done.task) {
 			continue
 		}
 		_, left := sampleOf(done.task)
 		seen := map[at]bool{} // many tasks of one name may share a probe
-		for _, p := range w.work()[[2]string{host, s.Title}] {
+		for _, p := range later {
 			isEdited := !slices.ContainsFunc(namesakes, func(old place) bool { return old.at == p.at && reflect.DeepEqual(old.task, p.task) })
 			switch {
 			case s.Flow != nil && p.at != done.at: // a module's call is the same only with the same arguments
@@ -130,43 +192,50 @@ func (w *World) appliedBeforeEdit(earlier tasks.Task, p place) {
 }
 
 // inheritPackages lets the edited sets see the packages of the earlier play, and of the sets before them.
-func (w *World) inheritPackages(earlier map[string][]ownedStep, namesakes map[[2]string][]place) {
-	for host, steps := range plainSteps(w.play) {
-		for i, s := range steps {
-			set, isSet := s.Task.(packages.Set)
-			key := [2]string{s.owner, s.Title}
-			if !isSet || w.matched[key] || namesakes[key] != nil {
-				continue
-			}
-			output, related := packagesAfter(tasksOf(slices.Concat(earlier[host], steps[:i])), set)
-			if related {
-				w.undo(probeAt(host, set.Probe()), set, output)
-			}
+func (w *World) inheritPackages(e edition) {
+	for i, s := range e.later {
+		set, isSet := s.Task.(packages.Set)
+		if !isSet || !w.isHeir(e, i) || w.past.namesakes[[2]string{s.owner, s.Title}] != nil {
+			continue
+		}
+		output, related := packagesAfter(tasksOf(slices.Concat(e.earlier, e.later[:i])), set)
+		if related {
+			w.undo(probeAt(e.host, set.Probe()), set, output)
 		}
 	}
 }
 
 // inheritFiles lets the edited tasks see the files of the earlier play. A sample does not have all of their content,
 // and the tasks of one path may have different names. A changed archive is extracted again.
-func (w *World) inheritFiles(earlier map[string][]ownedStep) {
-	for host, steps := range plainSteps(w.play) {
-		outputs := secondrun.AfterChange(tasksOf(earlier[host]), tasksOf(steps))
-		var rewritten []effect.Resource
-		for i, s := range steps {
-			output, predicted := outputs[i]
-			if x, is := s.Task.(archive.Extracted); is && slices.Contains(rewritten, effect.Resource{Kind: effect.Path, Name: x.Source}) {
-				output, _ = x.Sample()
-				predicted = true
-			}
-			if !predicted {
-				continue
-			}
-			rewritten = append(rewritten, rewrittenBy(s.Task, output)...)
-			if !w.matched[[2]string{s.owner, s.Title}] {
-				w.correct(s, output)
-			}
+func (w *World) inheritFiles(e edition) {
+	outputs := secondrun.AfterChange(withTops(tasksOf(e.earlier)), tasksOf(e.later))
+	var rewritten []effect.Resource
+	for i, s := range e.later {
+		output, predicted := outputs[i]
+		if x, is := s.Task.(archive.Extracted); is && slices.Contains(rewritten, effect.Resource{Kind: effect.Path, Name: x.Source}) {
+			output, _ = x.Sample()
+			predicted = true
+		}
+		if !predicted {
+			continue
+		}
+		rewritten = append(rewritten, rewrittenBy(s.Task, output)...)
+		if w.isHeir(e, i) {
+			w.correct(s, output)
 		}
 	}
+}
+
+// withTops follows all recursive permissions with those of their own path, since only these have a model.
+func withTops(list []tasks.Task) (all []tasks.Task) {
+	for _, t := range list {
+		all = append(all, t)
+		if p, is := byValue(t).(file.Permissions); is && p.Recursive {
+			p.Recursive = false
+			all = append(all, p)
+		}
+	}
+	return all
 }
 
 // rewrittenBy returns what a task alters, unless it only sets a mode or an owner.
@@ -198,12 +267,17 @@ func (w *World) correct(s ownedStep, predicted string) {
 }
 
 func (w *World) showsWork(where at, t tasks.Task) bool {
-	output, known := w.get(where, t)
-	if sampler, ok := t.(tasks.Sampler); ok && !known {
-		output, _ = sampler.Sample()
-	}
-	change, err := t.Plan(output)
+	change, err := t.Plan(w.current(where, t))
 	return err == nil && !change.Empty()
+}
+
+// current returns what the probe of a task would print now.
+func (w *World) current(where at, t tasks.Task) string {
+	output, known := w.get(where, t)
+	if !known {
+		output, _ = sampleOf(t)
+	}
+	return output
 }
 
 // ownedStep is a step with the host whose work it is.

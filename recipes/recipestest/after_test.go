@@ -38,7 +38,11 @@ type edit struct {
 }
 
 func becomes(want string, first tasks.Task, second ...tasks.Task) edit {
-	return edit{want, func(version string) restarting { return map[string]restarting{"1": {first}, "2": second}[version] }}
+	return replaces(want, restarting{first}, second...)
+}
+
+func replaces(want string, first restarting, second ...tasks.Task) edit {
+	return edit{want, func(version string) restarting { return map[string]restarting{"1": first, "2": second}[version] }}
 }
 
 func versioned(want string, of func(version string) tasks.Task) edit {
@@ -50,7 +54,18 @@ func edits(dir, sources string) map[string]edit {
 	app := dir + "/app"
 	content, link := file.Content{Path: app, Body: "a=1\n"}, file.Link{Path: app, Target: sources}
 	entry := func(name, body string) file.Entry { return file.Entry{Name: name, Mode: 0o644, Body: body} }
+	notRecursive := func(p file.Permissions) edit {
+		p.Path = app
+		all := p
+		all.Recursive = true
+		return replaces("nothing", restarting{file.Directory{Path: app, Mode: file.KeepMode}, all}, p)
+	}
 	return map[string]edit{
+		"mode is not recursive now":          notRecursive(file.Permissions{Mode: 0o750}),
+		"usual mode is not recursive now":    notRecursive(file.Permissions{Mode: 0o755}),
+		"symbolic mode is not recursive now": notRecursive(file.Permissions{Symbolic: "u=rwX,go=rX"}),
+		"private mode is not recursive now":  notRecursive(file.Permissions{Symbolic: "u=rwX,go="}),
+		"shared mode is not recursive now":   notRecursive(file.Permissions{Symbolic: "g+w"}),
 		"file to link":                       becomes("fails", content, link),
 		"file to directory":                  becomes("fails", content, file.Directory{Path: app}),
 		"file to link, in steps":             becomes("restarts", content, file.Absent{Path: app}, link),

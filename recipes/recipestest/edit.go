@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/archive"
 	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/git"
 	"github.com/hrun-dev/hrun/tasks/openssl"
 	"github.com/hrun-dev/hrun/tasks/postgresql"
@@ -26,6 +27,10 @@ import (
 // false if that is the same as on a new host.
 func outputAfterEdit(earlier, later tasks.Task) (output string, differs bool) {
 	earlier, later = byValue(earlier), byValue(later)
+	output, recoded := outputAfterRecoding(earlier, later)
+	if recoded {
+		return output, true
+	}
 	_, left := sampleOf(earlier)
 	_, isUnit := later.(systemd.Unit) // its probes differ only in what no sample has
 	sameProbe := isUnit || earlier.Probe() == later.Probe()
@@ -33,7 +38,7 @@ func outputAfterEdit(earlier, later tasks.Task) (output string, differs bool) {
 	switch {
 	case !sameProbe && isOtherWork(earlier, later):
 		return "", false
-	case !hasSample(later):
+	case !hasSample(later), dropsRecursion(earlier, later):
 		return left, true
 	case isIdleOnNewHost(earlier) && !isIdleOnNewHost(later) && (err != nil || !sameProbe): // it brings something back
 		return newHostOutput(later), true
@@ -139,6 +144,13 @@ func hidesEdit(earlier, later tasks.Task) bool {
 	_, was := sampleOf(earlier)
 	_, now := sampleOf(later)
 	return was != now && isInSync(earlier, now) && setsField(earlier, later)
+}
+
+// dropsRecursion reports whether permissions are only for the top of a tree now. The earlier sample has all that they ask for.
+func dropsRecursion(earlier, later tasks.Task) bool {
+	was, _ := earlier.(file.Permissions)
+	now, is := later.(file.Permissions)
+	return is && was.Recursive && !now.Recursive
 }
 
 // setsField reports whether an edit gives some field a new value. One that only clears fields asks for less.

@@ -8,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/recipestest"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/nftables"
 	"github.com/hrun-dev/hrun/tasks/openssl"
 	"github.com/hrun-dev/hrun/tasks/packages"
@@ -17,6 +18,14 @@ import (
 	"github.com/hrun-dev/hrun/tasks/ufw"
 	"github.com/hrun-dev/hrun/tasks/user"
 )
+
+func dropIn(name string, only bool) systemd.DropIn {
+	return systemd.DropIn{Unit: "shop.service", Name: name, Body: "[Service]\nNice=1\n", Only: only}
+}
+
+func grant(privilege string, exact bool) postgresql.Grant {
+	return postgresql.Grant{Roles: []string{"shop"}, Privileges: []string{privilege}, Objects: []string{"orders"}, Exact: exact}
+}
 
 // systemEdits would change the machine that runs the test, so no run confirms them here.
 func systemEdits() map[string]edit {
@@ -33,19 +42,38 @@ func systemEdits() map[string]edit {
 	certificate := func(name string, days int) openssl.Certificate {
 		return openssl.Certificate{Path: "/etc/site.crt", Key: "/etc/site.key", Names: []string{name}, Days: days}
 	}
+	database := func(encoding string) postgresql.Database {
+		return postgresql.Database{Name: "shop", Encoding: encoding}
+	}
+	old := dropIn("old", false)
+	elsewhere := grant("INSERT", false)
+	elsewhere.Objects = []string{"log"}
 	return map[string]edit{
-		"another group":           becomes("restarts", member("adm"), member("adm", "sudo")),
-		"fewer groups":            becomes("nothing", member("adm", "sudo"), member("adm")),
-		"user removed":            becomes("restarts", member("adm"), user.User{Name: "ann", Absent: true}),
-		"user is back":            becomes("restarts", user.User{Name: "ann", Absent: true}, member("adm")),
-		"two tasks for one user":  {"nothing", func(string) restarting { return restarting{member("adm"), member("sudo")} }},
-		"timer removed":           becomes("restarts", timer, systemd.Timer{Name: "report", Absent: true}),
-		"timer is back":           becomes("restarts", systemd.Timer{Name: "report", Absent: true}, timer),
-		"unit is on again":        becomes("restarts", systemd.Off("shop"), systemd.Running("shop")),
-		"unit is still masked":    becomes("fails", systemd.Unit{Name: "shop", Mask: systemd.Masked}, systemd.Running("shop")),
-		"other rules":             becomes("restarts", table("1"), table("2")),
-		"table is persistent now": becomes("restarts", table("1"), persistent),
-		"rule removed":            becomes("restarts", ufw.Rule{Port: "80"}, ufw.Rule{Port: "80", Absent: true}),
+		"another encoding":                    becomes("fails", database("UTF8"), database("LATIN1")),
+		"encoding after a script":             becomes("restarts", database("UTF8"), command.Command{Name: "drop", Script: "dropdb shop", Creates: "/dropped"}, database("LATIN1")),
+		"encoding after a drop":               becomes("restarts", database("UTF8"), postgresql.Database{Name: "shop", Absent: true}, database("LATIN1")),
+		"encoding is respelled":               becomes("nothing", database("UTF8"), database("utf-8")),
+		"encoding is left alone":              becomes("nothing", database("UTF8"), database("")),
+		"only drop-in now":                    replaces("restarts", restarting{old, dropIn("new", false)}, dropIn("new", true)),
+		"only drop-in anyway":                 becomes("nothing", dropIn("new", false), dropIn("new", true)),
+		"still the only drop-in":              replaces("nothing", restarting{old, dropIn("new", true)}, dropIn("new", true)),
+		"other drop-in goes first":            replaces("nothing", restarting{old, systemd.DropIn{Unit: old.Unit, Name: "old", Absent: true}, dropIn("new", false)}, dropIn("new", true)),
+		"exact grant now":                     replaces("restarts", restarting{grant("INSERT", false), grant("SELECT", false)}, grant("SELECT", true)),
+		"exact grant anyway":                  replaces("nothing", restarting{elsewhere, grant("SELECT", false)}, grant("SELECT", true)),
+		"owner is not recursive now":          becomes("nothing", file.Permissions{Path: "/srv", Owner: "ann:ann", Recursive: true}, file.Permissions{Path: "/srv", Owner: "ann:ann"}),
+		"mode of a file is not recursive now": becomes("nothing", file.Permissions{Path: "/srv", Mode: 0o644, Recursive: true}, file.Permissions{Path: "/srv", Mode: 0o644}),
+		"another group":                       becomes("restarts", member("adm"), member("adm", "sudo")),
+		"fewer groups":                        becomes("nothing", member("adm", "sudo"), member("adm")),
+		"user removed":                        becomes("restarts", member("adm"), user.User{Name: "ann", Absent: true}),
+		"user is back":                        becomes("restarts", user.User{Name: "ann", Absent: true}, member("adm")),
+		"two tasks for one user":              {"nothing", func(string) restarting { return restarting{member("adm"), member("sudo")} }},
+		"timer removed":                       becomes("restarts", timer, systemd.Timer{Name: "report", Absent: true}),
+		"timer is back":                       becomes("restarts", systemd.Timer{Name: "report", Absent: true}, timer),
+		"unit is on again":                    becomes("restarts", systemd.Off("shop"), systemd.Running("shop")),
+		"unit is still masked":                becomes("fails", systemd.Unit{Name: "shop", Mask: systemd.Masked}, systemd.Running("shop")),
+		"other rules":                         becomes("restarts", table("1"), table("2")),
+		"table is persistent now":             becomes("restarts", table("1"), persistent),
+		"rule removed":                        becomes("restarts", ufw.Rule{Port: "80"}, ufw.Rule{Port: "80", Absent: true}),
 		"another file of settings": versioned("restarts", func(v string) tasks.Task {
 			return sysctl.Value{Key: "vm.swappiness", Value: "1", File: "/etc/sysctl.d/" + v + ".conf"}
 		}),
@@ -53,7 +81,6 @@ func systemEdits() map[string]edit {
 		"fewer packages":           becomes("nothing", installed("bc", "cron"), installed("cron")),
 		"package removed":          becomes("restarts", installed("bc", "cron"), packages.Set{Absent: []string{"bc"}}),
 		"package is still absent":  becomes("nothing", packages.Set{Absent: []string{"bc", "cron"}}, packages.Set{Absent: []string{"bc"}}),
-		"package is back":          becomes("restarts", installed("bc", "cron"), packages.Set{Absent: []string{"bc"}}, command.Read{Name: "look", Script: "true"}, installed("bc")),
 		"latest version":           becomes("restarts", installed("bc"), packages.Set{Latest: []string{"bc"}}),
 		"purged now":               becomes("restarts", packages.Set{Absent: []string{"bc", "cron"}}, packages.Set{Absent: []string{"bc"}, Purge: true}),
 		"rules by pointer":         becomes("restarts", new(table("1")), new(table("2"))),
@@ -84,6 +111,24 @@ func TestSimulatedEditOfTheSystem(t *testing.T) {
 				t.Errorf("a second run would change:\n%s", left)
 			}
 		})
+	}
+}
+
+func TestNoOtherChangeLetsADatabaseBeRecoded(t *testing.T) {
+	was := postgresql.Database{Name: "shop", Encoding: "UTF8", Collate: "C"}
+	for _, now := range []postgresql.Database{{Name: "shop", Encoding: "LATIN1"}, {Name: "shop", Collate: "de_DE.UTF-8"}} {
+		run := recipestest.SimulateAfter(t, alone(t, inOrder(was)), alone(t, inOrder(content("/etc/note"), now))).Apply()
+		if !strings.Contains(run, "postgresql database shop, failed: the database has the ") {
+			t.Errorf("%+v:\n%s", now, run)
+		}
+	}
+}
+
+func TestPackageIsBackAfterItsRemoval(t *testing.T) {
+	later := inOrder(packages.Set{Absent: []string{"bc"}}, command.Read{Name: "look", Script: "true"}, install("bc"))
+	run := recipestest.SimulateAfter(t, alone(t, inOrder(install("bc", "cron"))), alone(t, later)).Apply()
+	if !strings.Contains(run, "packages absent bc\n") || !strings.Contains(run, "packages bc\n") {
+		t.Error(run)
 	}
 }
 

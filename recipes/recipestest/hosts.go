@@ -96,6 +96,9 @@ func (h *hosts) Probe(t simulation.Task) (string, error) {
 // printed returns what the task's probe prints, unless it fails.
 func (h *hosts) printed(t simulation.Task) (string, error) {
 	where, key := probeAt(t.Host, t.Task.Probe()), [2]string{t.Owner, t.Name}
+	if h.world.dynamic[t.Owner] {
+		h.meet(t, where)
+	}
 	if text, ok := h.world.unplaced[key]; ok {
 		h.memory.set(where, text)
 		h.world.set(where, text) // a check has its own copy
@@ -117,6 +120,16 @@ func (h *hosts) printed(t simulation.Task) (string, error) {
 	return before, nil
 }
 
+// meet takes note of a task that the run may have added.
+func (h *hosts) meet(t simulation.Task, where at) {
+	h.world.noteOpposable(t.Host, t.Task)
+	isNew := h.world.inheritAdded(t, where)
+	out, known := h.world.prints[where]
+	if isNew && known {
+		h.memory.prints[where] = out // a check has its own copy
+	}
+}
+
 func (h *hosts) Apply(t simulation.Task, c tasks.Change, notify []*recipes.Handler) error {
 	where, key := probeAt(t.Host, t.Task.Probe()), [2]string{t.Owner, t.Name}
 	if f := h.failureOf(t); f != nil {
@@ -130,9 +143,13 @@ func (h *hosts) Apply(t simulation.Task, c tasks.Change, notify []*recipes.Handl
 		return errors.New("the apply script failed")
 	}
 	h.Notify(t.Host, notify)
+	if h.world.earlier != nil {
+		h.world.matched[key] = true // what that play has left is out of date
+	}
 	if sampler, ok := t.Task.(tasks.Sampler); ok {
 		_, after := sampler.Sample()
 		h.memory.done(where, t.Task, after)
+		h.world.undoOpposites(t.Host, t.Task)
 	} else if len(h.world.then[key]) == 0 && !c.Always {
 		return noSample(t, "use World.Then to say what its probe prints once it is applied")
 	}

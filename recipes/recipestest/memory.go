@@ -72,6 +72,16 @@ func (m memory) undo(where at, t tasks.Task, text string) {
 	m.prints[where] = output{out.text, append(others, latest)}
 }
 
+// reopen lets the probe print the text to one task. Its namesakes keep what they have left.
+func (m memory) reopen(where at, t tasks.Task, text string) {
+	out, known := m.prints[where]
+	if !known {
+		out.text = text
+	}
+	others := slices.DeleteFunc(slices.Clone(out.own), func(o ownOutput) bool { return reflect.DeepEqual(o.task, t) })
+	m.prints[where] = output{out.text, append(others, ownOutput{t, t.String(), text})}
+}
+
 // get returns what the probe prints to the task.
 func (m memory) get(where at, t tasks.Task) (text string, known bool) {
 	out, known := m.prints[where]

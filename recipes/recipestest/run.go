@@ -19,6 +19,7 @@ import (
 // "waiting", unless [recipes.Host.Do] only repeats it. Previews are not run.
 func (w *World) Check() string {
 	w.t.Helper()
+	w.recallAdded()
 	return w.run(&hosts{world: w, memory: w.memory.clone(), check: true})
 }
 
@@ -30,14 +31,16 @@ func (w *World) Check() string {
 // assumed to be the fix: the task is "settled", which means applied with an unknown diff.
 // Use [World.Then] to say what its probe prints instead.
 //
-// The test fails if a task needs an account or a path that only a later task creates, unless a
-// new system has that, or an earlier package, script or service may have made it. If your hosts
-// have it from the start, pass the later task's "after" sample to [World.Prints].
+// The test fails if a task needs an account, a path or a PostgreSQL role that only a later task
+// creates, or the home of a user that was created without one. It passes if a new system has that, or
+// an earlier package, script or service may have made it. If your hosts have it from the start,
+// pass the "after" sample of the task that creates it, or the user, to [World.Prints].
 //
 // A host keeps the releases of a ship.Service for the next run. If it has failed during an
 // upgrade, and has not rolled back, a further Apply or Check fails the test.
 func (w *World) Apply() string {
 	w.t.Helper()
+	w.recallAdded()
 	h := &hosts{world: w, memory: w.memory}
 	text := w.run(h)
 	err := w.order.follow(w.play, h.turns)
@@ -103,18 +106,29 @@ func (w *World) run(h *hosts) string {
 	w.t.Helper()
 	w.refresh()
 	h.story.heldBack = map[string]bool{}
-	ctx := program.WithBuild(context.Background(), func(b *program.Build) { b.Simulation.Unseen = &w.unseen })
-	if w.rebuild != nil {
-		w.begun = false
-		ctx = program.WithBuild(ctx, func(b *program.Build) { b.Simulation.Rebuild = program.Rebuild[*recipes.Play](w.extend) })
-	}
-	if err := simulation.Run(ctx, w.play, h, h.check, h); err != nil {
+	err := w.simulate(h, h.check)
+	if err != nil {
 		w.t.Fatal(err)
 	}
 	if h.misuse != nil {
 		w.t.Fatal(h.misuse)
 	}
 	return h.story.String()
+}
+
+// observedHosts also get the events of their run.
+type observedHosts interface {
+	simulation.Hosts
+	report.Reporter
+}
+
+func (w *World) simulate(h observedHosts, check bool) error {
+	ctx := program.WithBuild(context.Background(), func(b *program.Build) { b.Simulation.Unseen = &w.unseen })
+	if w.rebuild != nil {
+		w.begun = false
+		ctx = program.WithBuild(ctx, func(b *program.Build) { b.Simulation.Rebuild = program.Rebuild[*recipes.Play](w.extend) })
+	}
+	return simulation.Run(ctx, w.play, h, check, h)
 }
 
 func differs(e report.Event) bool {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 // World is the simulated hosts of a play, represented by what each probe prints. A
@@ -15,9 +16,9 @@ import (
 // applied, and its "after" sample from then on.
 //
 // Tasks with the same probe see each other's changes. Otherwise a task only affects
-// its own probe; use [World.Then] for side effects. But tasks that undo each other's files
-// have work to do after every Apply, as on a real host. A host that a stage creates
-// exists once that stage has been applied.
+// its own probe; use [World.Then] for side effects. But tasks that undo each other's files,
+// systemd units, packages or PostgreSQL grants have work to do in every Apply, as on a real host.
+// A host that a stage creates exists once that stage has been applied.
 //
 // Naming a task that the host does not have fails the test, unless [recipes.Host.After],
 // [recipes.Play.Result] or a playbook.Task may add it. A World is not safe for concurrent use.
@@ -33,6 +34,7 @@ type World struct {
 	begun   bool                           // the current run has got that play
 	stages  []*recipes.Stage               // of all builds
 	earlier *recipes.Play                  // see [SimulateAfter]; may be nil
+	past    past                           // what that has left
 	matched map[[2]string]bool             // by host and name: the tasks that have seen what it has left
 
 	certainErrors map[[2]string]bool // by host and text: those that no earlier task can have fixed
@@ -45,6 +47,9 @@ type World struct {
 
 	outputs  map[[2]string]string // of tasks that always run
 	unplaced map[[2]string]string // what probes print whose tasks have not been added yet
+	told     map[[2]string]string // all that [World.Prints] has set
+
+	opposable map[string][]tasks.Task // by the host that runs them; see [areOpposites]
 
 	order  order
 	facts  sampledFacts
@@ -72,6 +77,7 @@ func Simulate(t testing.TB, play *recipes.Play) *World {
 		t: t, order: newOrder(), facts: newSampledFacts(), memory: newMemory(), matched: map[[2]string]bool{}, certainErrors: map[[2]string]bool{},
 		handlers: map[string][]program.Marker{}, dynamic: map[string]bool{}, interpreted: map[string]bool{},
 		outputs: map[[2]string]string{}, unplaced: map[[2]string]string{}, creators: map[string][]string{},
+		told: map[[2]string]string{}, opposable: map[string][]tasks.Task{},
 		then: map[[2]string][]func(){}, fails: map[[2]string]failures{}, lived: map[string]bool{}, made: map[string]bool{},
 	}
 	w.whole = len(play.Needs()) == 0
@@ -120,6 +126,7 @@ func (w *World) extend(results map[string]map[string]string) (*recipes.Play, err
 // add records a step. Those that may undo each other share their probe's output.
 func (w *World) add(host string, s *program.Step, undoes bool) {
 	w.dynamic[host] = w.dynamic[host] || s.Kind == program.After
+	w.noteOpposable(hostOf(host, s), s.Task)
 	if s.On != nil {
 		w.order.addHost(*s.On)
 	}
@@ -156,6 +163,7 @@ func (w *World) addHandler(host string, m program.Marker) {
 func (w *World) Prints(host, task, text string) {
 	w.t.Helper()
 	found := w.find(host, task)
+	w.told[[2]string{host, task}] = text
 	for _, p := range found {
 		w.set(p.at, text)
 		w.order.assume(p.host, p.task)
