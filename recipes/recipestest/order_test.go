@@ -19,12 +19,22 @@ import (
 	"github.com/hrun-dev/hrun/tasks/openssl"
 	"github.com/hrun-dev/hrun/tasks/packages"
 	"github.com/hrun-dev/hrun/tasks/pip"
+	"github.com/hrun-dev/hrun/tasks/postgresql"
 	"github.com/hrun-dev/hrun/tasks/sysctl"
 	"github.com/hrun-dev/hrun/tasks/systemd"
 	"github.com/hrun-dev/hrun/tasks/user"
 )
 
 const publicKey = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl a"
+
+var (
+	shopRole     = postgresql.Role{Name: "shop"}
+	shopDatabase = postgresql.Database{Name: "shop", Owner: "shop"}
+)
+
+func keysOf(name string) openssh.AuthorizedKeys {
+	return openssh.AuthorizedKeys{User: name, Keys: []string{publicKey}}
+}
 
 func content(path string) file.Content     { return file.Content{Path: path, Body: "a=1\n"} }
 func directory(path string) file.Directory { return file.Directory{Path: path} }
@@ -67,6 +77,9 @@ func TestTaskBeforeWhatItNeeds(t *testing.T) {
 		{"the group app", []tasks.Task{user.User{Name: "app", Group: "app"}, user.Group{Name: "app"}}},
 		{"the group app", []tasks.Task{user.Account{Name: "app", Group: "app"}, user.Group{Name: "app"}}},
 		{"the group web", []tasks.Task{user.User{Name: "app", Groups: user.Membership{Names: []string{"web"}}}, user.Group{Name: "web"}}},
+		{"the postgresql role shop", []tasks.Task{shopDatabase, shopRole}},
+		{"the postgresql role shop", []tasks.Task{install("postgresql"), systemd.Running("postgresql"), shopDatabase, shopRole}},
+		{"the postgresql role shop", []tasks.Task{postgresql.Role{Name: "other"}, grant("SELECT", false), shopRole}},
 		{"/srv/app", []tasks.Task{content("/srv/app/conf"), dir}},
 		{"/srv/app", []tasks.Task{file.Absent{Path: "/srv/app/old"}, content("/srv/app/conf"), dir}},
 		{"/srv/app", []tasks.Task{directory("/srv/app/log"), dir}},
@@ -94,6 +107,37 @@ func TestTaskBeforeWhatItNeeds(t *testing.T) {
 			t.Errorf("%v: the test ends with %q, want %q", c.tasks, why, want)
 		}
 	}
+}
+
+func TestTaskInAHomeThatIsNotCreated(t *testing.T) {
+	app := user.User{Name: "app"}
+	for _, c := range []struct {
+		home  string
+		tasks []tasks.Task
+	}{
+		{"/home/app", []tasks.Task{app, keysOf("app")}},
+		{"/home/app", []tasks.Task{app, keysOf("app"), directory("/home/app")}},
+		{"/home/app", []tasks.Task{app, content("/home/app/notes")}},
+		{"/home/app", []tasks.Task{app, directory("/home/app/.ssh")}},
+		{"/home/app", []tasks.Task{user.Account{Name: "app", NoHome: true}, keysOf("app")}},
+		{"/srv/app", []tasks.Task{user.User{Name: "app", Home: "/srv/app"}, keysOf("app")}},
+	} {
+		why := applyAlone(t, inOrder(c.tasks...))
+		if !strings.Contains(why, " needs "+c.home+", but user app (") {
+			t.Errorf("%v: the test ends with %q", c.tasks, why)
+		}
+	}
+}
+
+func TestHostsMayHaveTheHomeOrTheRole(t *testing.T) {
+	app := user.User{Name: "app"}
+	world := recipestest.Simulate(t, alone(t, inOrder(app, keysOf("app"), shopDatabase, shopRole)))
+	for _, task := range []sampledTask{app, shopRole} {
+		_, after := task.Sample()
+		world.Prints("a", task.String(), after)
+	}
+	world.Apply()
+	recipestest.SimulateAfter(t, alone(t, inOrder(shopDatabase)), alone(t, inOrder(postgresql.Database{Name: "other", Owner: "shop"}, shopRole))).Apply()
 }
 
 func TestWrongOrderNamesBothLines(t *testing.T) {
@@ -151,14 +195,32 @@ func TestOrdersThatMayWork(t *testing.T) {
 		"standard group":         inOrder(user.User{Name: "app", Groups: user.Membership{Names: []string{"wheel"}}}, user.Group{Name: "wheel"}),
 		"standard directories": inOrder(content("/etc/sudoers.d/a"), content("/etc/apt/keyrings/a"), content("/usr/local/bin/a"), content("/root/.ssh/config"), content("/opt/a"),
 			directory("/etc/sudoers.d"), directory("/etc/apt/keyrings"), directory("/usr/local/bin"), directory("/root/.ssh"), directory("/opt")),
-		"file in /etc":       inOrder(file.Line{Path: "/etc/vconsole.conf", Line: "a"}, file.Content{Path: "/etc/vconsole.conf", IfAbsent: true}),
-		"installed software": inOrder(content("/etc/nginx/conf.d/a"), directory("/etc/nginx/conf.d")),
-		"own group":          inOrder(app, ownedBy("app"), user.Group{Name: "app", GID: 900}),
-		"other group":        inOrder(user.User{Name: "app", Group: "users"}, user.Group{Name: "app"}),
-		"edited group file":  inOrder(file.Line{Path: "/etc/group", Line: "web:x:900:"}, user.User{Name: "app", Group: "web"}, user.Group{Name: "web"}),
-		"number":             inOrder(ownedBy("900"), user.Account{Name: "app", UID: 900}),
-		"cron job":           inOrder(cron.Job{Name: "a", Schedule: "@daily", User: "app", Command: "true"}, app),
-		"task of the user":   inOrder(readsUser{file.Directory{Path: "/srv/app/log", Parents: true}}, app, dir),
+		"file in /etc":             inOrder(file.Line{Path: "/etc/vconsole.conf", Line: "a"}, file.Content{Path: "/etc/vconsole.conf", IfAbsent: true}),
+		"installed software":       inOrder(content("/etc/nginx/conf.d/a"), directory("/etc/nginx/conf.d")),
+		"own group":                inOrder(app, ownedBy("app"), user.Group{Name: "app", GID: 900}),
+		"other group":              inOrder(user.User{Name: "app", Group: "users"}, user.Group{Name: "app"}),
+		"edited group file":        inOrder(file.Line{Path: "/etc/group", Line: "web:x:900:"}, user.User{Name: "app", Group: "web"}, user.Group{Name: "web"}),
+		"number":                   inOrder(ownedBy("900"), user.Account{Name: "app", UID: 900}),
+		"cron job":                 inOrder(cron.Job{Name: "a", Schedule: "@daily", User: "app", Command: "true"}, app),
+		"task of the user":         inOrder(readsUser{file.Directory{Path: "/srv/app/log", Parents: true}}, app, dir),
+		"role first":               inOrder(shopRole, shopDatabase, shopRole),
+		"nothing creates the role": inOrder(shopDatabase, postgresql.Role{Name: "other"}),
+		"role of a script":         inOrder(command.Run{Name: "restore", Script: "./restore"}, shopDatabase, shopRole),
+		"role of a statement":      inOrder(postgresql.Statement{Name: "role", SQL: "CREATE ROLE shop", Unless: "SELECT false"}, shopDatabase, shopRole),
+		"role of a package":        inOrder(install("shop-pgsql"), shopDatabase, shopRole),
+		"standard role":            inOrder(postgresql.Database{Name: "shop", Owner: "postgres"}, postgresql.Role{Name: "postgres"}),
+		"role of the login":        inOrder(postgresql.Database{Name: "shop", Owner: "shop", Login: postgresql.Login{User: "shop"}}, shopRole),
+		"role on another server":   inOrder(shopDatabase, postgresql.Role{Name: "shop", Login: postgresql.Login{Port: 5433}}),
+		"home by hand":             inOrder(user.User{Name: "app"}, directory("/home/app"), keysOf("app"), content("/home/app/a")),
+		"home as a parent":         inOrder(user.User{Name: "app"}, file.Directory{Path: "/home/app/a", Parents: true}, keysOf("app")),
+		"home in a second task":    inOrder(user.User{Name: "app"}, app, keysOf("app")),
+		"home elsewhere":           inOrder(user.User{Name: "app"}, user.User{Name: "app", Home: "/srv/app", CreateHome: true}, keysOf("app")),
+		"home before the user":     inOrder(dir, user.User{Name: "app", Home: "/srv/app"}, keysOf("app"), conf),
+		"home of a script":         inOrder(user.User{Name: "app"}, command.Run{Name: "home", Script: "mkhomedir_helper app"}, keysOf("app")),
+		"home of a package":        inOrder(install("jenkins"), user.User{Name: "jenkins"}, keysOf("jenkins")),
+		"home of a standard user":  inOrder(user.User{Name: "ubuntu"}, keysOf("ubuntu"), user.User{Name: "root"}, keysOf("root")),
+		"standard home":            inOrder(user.User{Name: "app", Home: "/var/www"}, content("/var/www/a")),
+		"no keys without a home":   inOrder(user.User{Name: "app"}, openssh.AuthorizedKeys{User: "app", Exclusive: true}),
 		"ignored": func(h *recipes.Host) {
 			h.Task(conf).IgnoreFailure()
 			h.Do(dir)

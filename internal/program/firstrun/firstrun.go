@@ -2,9 +2,11 @@
 //
 // It follows a simulated run, and does not know what the real host has. So it reports an account or a path only if
 // a later task creates it, no common system comes with it, and nothing that ran earlier may have made it.
+// The same goes for the home of a user that the run has created without one, and for PostgreSQL's roles.
 package firstrun
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -31,19 +33,22 @@ type Machine struct {
 	filled  map[string]bool           // paths that may have anything below them
 	links   map[string]bool           // those of them that may lead elsewhere
 	unknown bool                      // anything may exist by now
+
+	homeless []homelessUser
+	roles    roles
 }
 
 // New returns a machine that has the accounts of a new system, and those given.
 func New(logins ...string) *Machine {
-	m := &Machine{first: map[effect.Resource]*Step{}, filled: map[string]bool{}, links: map[string]bool{}}
+	m := &Machine{first: map[effect.Resource]*Step{}, filled: map[string]bool{}, links: map[string]bool{}, roles: roles{first: map[string]*Step{}}}
 	for _, name := range logins {
 		m.use(slices.Concat(effect.User.Of(name), effect.Group.Of(name), effect.Path.Of("/home/"+name)), nil)
 	}
 	return m
 }
 
-// AssumeAnything notes that from now on, any account and path may exist.
-func (m *Machine) AssumeAnything() { m.unknown = true }
+// AssumeAnything notes that from now on, any account, path and role may exist.
+func (m *Machine) AssumeAnything() { m.unknown, m.roles.unknown = true, true }
 
 // MayHaveAnything reports whether the machine has had a change whose result is not known.
 func (m *Machine) MayHaveAnything() bool { return m.unknown }
@@ -51,6 +56,7 @@ func (m *Machine) MayHaveAnything() bool { return m.unknown }
 // Assume notes that a task may have run before the first run. Nil stands for any task.
 func (m *Machine) Assume(task tasks.Task) {
 	d := declare(&Step{Task: task})
+	m.roles.assume(d)
 	for _, r := range d.uses() {
 		delete(m.first, r)
 	}
@@ -63,10 +69,14 @@ func (m *Machine) Assume(task tasks.Task) {
 
 // Unchanged notes a step that was in sync, or has failed.
 func (m *Machine) Unchanged(s *Step) {
-	if m.unknown {
+	if m.unknown && m.roles.unknown {
 		return
 	}
 	d := declare(s)
+	m.roles.note(d, nil)
+	if m.unknown {
+		return
+	}
 	m.use(effect.User.Of(s.User), s) // its probe has run as that user
 	if d.model == nil {              // one with a model creates nothing on a real host either
 		m.use(d.uses(), nil)
@@ -74,15 +84,20 @@ func (m *Machine) Unchanged(s *Step) {
 	}
 }
 
-// Changed notes a step that has made a change. It returns an error if that has created something too late.
+// Changed notes a step that has made a change. It returns an error if that has created something too late,
+// or has needed a home that is missing.
 func (m *Machine) Changed(s *Step, created bool) error {
 	d := declare(s)
 	made := d.packageDirectories()
 	if created {
 		made = append(made, d.alters()...)
 	}
-	err := m.findEarlyUse(d, made)
+	err := cmp.Or(m.findEarlyUse(d, made), m.findMissingHome(d), m.roles.findEarlyUse(d, created))
+	m.roles.note(d, s)
 	if !m.unknown {
+		if created {
+			m.noteHomeless(s)
+		}
 		m.use(d.uses(), s)
 		m.alter(d)
 	}
@@ -115,6 +130,7 @@ func (m *Machine) claim(r effect.Resource, s *Step) {
 // alter notes what a task may have created besides the accounts and paths that it names.
 func (m *Machine) alter(d declaration) {
 	m.unknown = m.unknown || d.isOpaque()
+	m.forgetHomeless(d)
 	for _, name := range d.files {
 		m.unknown = m.unknown || isWithin(path.Dir(name), m.links)
 		switch {
@@ -137,11 +153,15 @@ func (m *Machine) findEarlyUse(later declaration, made []effect.Resource) error 
 			continue
 		}
 		if m.lacked(r, later) && declare(earlier).needs(r) {
-			return fmt.Errorf("host %s: %s needs %s, which only the later %s creates; a run on a new host fails unless that comes first",
-				earlier.Host, mention(earlier), describe(r), mention(later.step))
+			return tooEarly(earlier, describe(r), later.step)
 		}
 	}
 	return nil
+}
+
+func tooEarly(earlier *Step, needed string, later *Step) error {
+	return fmt.Errorf("host %s: %s needs %s, which only the later %s creates; a run on a new host fails unless that comes first",
+		earlier.Host, mention(earlier), needed, mention(later))
 }
 
 // lacked reports whether the new machine was without something that a task has created.
