@@ -56,8 +56,11 @@ type Part struct {
 // this that the host may be out of service.
 type Outage struct {
 	Warning string // for a run that leaves the host in it
-	Ongoing bool   // the host's facts show that it has begun before this run
-	Repeats bool   // an earlier run has begun it for the same work
+
+	// What the host's facts show:
+	Down       bool // the service is not running
+	Unfinished bool // an earlier run has begun an update
+	Repeats    bool // that was for the same work
 
 	// Titles of tasks. It begins once one of the first has a change, and ends once one of the others succeeds.
 	Begins, Ends []string

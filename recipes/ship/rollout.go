@@ -93,10 +93,11 @@ func (r rollout) add(h *recipes.Host, installation []tasks.Task) {
 func (r rollout) outage() program.Outage {
 	isUnfinished := r.found.unfinished || r.found.otherProcess
 	o := program.Outage{
-		Warning: "a release of " + r.Name + " is still unfinished, so its service may be down; apply again",
-		Ongoing: isUnfinished || r.found.down,
-		Repeats: slices.Contains(r.found.inUse, r.to.name) && !slices.Contains(r.found.healthyNames(), r.to.name),
-		Begins:  []string{systemd.UnitFile{Name: r.unitName()}.String()},
+		Warning:    "a release of " + r.Name + " is still unfinished, so its service may be down; apply again",
+		Down:       r.found.down,
+		Unfinished: isUnfinished,
+		Repeats:    slices.Contains(r.found.inUse, r.to.name) && !slices.Contains(r.found.healthyNames(), r.to.name),
+		Begins:     []string{systemd.UnitFile{Name: r.unitName()}.String()},
 		Ends: []string{
 			healthy{service: r.Service}.await().String(),
 			healthy{service: r.Service, again: true}.await().String(),

@@ -159,28 +159,35 @@ func TestUnfinishedHostsGoFirst(t *testing.T) {
 	name := nameOn(t, "", app(asItIs))
 	uploaded := "\nrelease " + name + "\nsame"
 	sameRelease := "unfinished " + name + uploaded
+	type on = map[string]string // what the survey prints, by a list of hosts
 	for _, c := range []struct {
-		serial           recipes.Batches
-		survey, on, want string
+		serial  recipes.Batches
+		surveys on
+		want    string
 	}{
-		{nil, "unfinished", "c", "c"},
-		{nil, "other-process", "c", "c"},
-		{nil, "down", "c", "c"},
-		{canary, "down", "c d", "c"},
-		{nil, "restart-pending", "c", "a"},
-		{nil, "unfinished", "c d", "c"},
-		{canary, "unfinished", "c d", "c"},
-		{canary, sameRelease, "c d", "c d"},
-		{canary, sameRelease, "b c d", "b"},
-		{canary, "other-process " + name + uploaded, "c d", "c d"},
-		{canary, "unfinished 0b-1" + uploaded, "c d", "c"},
+		{nil, on{"c": "unfinished"}, "c"},
+		{nil, on{"c": "other-process"}, "c"},
+		{nil, on{"c": "down"}, "c"},
+		{nil, on{"c": "restart-pending"}, "a"},
+		{nil, on{"c d": "unfinished"}, "c"},
+		{nil, on{"b": "unfinished", "c": "down"}, "c"},
+		{nil, on{"b": "unfinished", "c": "unfinished\ndown"}, "c"},
+		{canary, on{"c d": "down"}, "c"},
+		{canary, on{"c d": "unfinished"}, "c"},
+		{canary, on{"c d": sameRelease}, "c d"},
+		{canary, on{"c": sameRelease, "d": sameRelease + "\ndown"}, "c d"},
+		{canary, on{"b c d": sameRelease}, "b"},
+		{canary, on{"c d": "other-process " + name + uploaded}, "c d"},
+		{canary, on{"c d": "unfinished 0b-1" + uploaded}, "c"},
 	} {
 		known := recipes.Facts{}
 		hosts := []string{"a", "b", "c", "d"}
 		for _, host := range hosts {
 			survey := "machine x86_64\n" + healthyOnes("0a-1")
-			if strings.Contains(c.on, host) {
-				survey += c.survey + "\n"
+			for list, lines := range c.surveys {
+				if strings.Contains(list, host) {
+					survey += lines + "\n"
+				}
 			}
 			known.Add(host, "shipped releases of app", survey)
 		}

@@ -106,10 +106,12 @@ func isOneShot(properties map[string]string) bool {
 	return properties["Type"] == "oneshot" && properties["RemainAfterExit"] != "yes"
 }
 
-// mayBeJob reports whether a unit may end by itself once its work is done.
+// mayBeJob reports whether a unit may end by itself once its work is done. The type of a plain one does not
+// tell, but it is safe to start again if systemd does so anyway, after it has ended or at boot.
 func mayBeJob(properties map[string]string) bool {
-	isPlain := slices.Contains([]string{"simple", "exec", "idle"}, properties["Type"])
-	return isOneShot(properties) || isPlain && properties["Restart"] == "no" && properties["RemainAfterExit"] != "yes"
+	isPlain := slices.Contains([]string{"simple", "exec", "idle"}, properties["Type"]) && properties["RemainAfterExit"] != "yes"
+	startsAgain := slices.Contains([]string{"always", "on-success"}, properties["Restart"]) || properties["UnitFileState"] == "enabled"
+	return isOneShot(properties) || isPlain && !startsAgain
 }
 
 // RestoresState reports whether the change stops a service or starts a daemon, so that it does no work twice.

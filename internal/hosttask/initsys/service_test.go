@@ -93,11 +93,12 @@ func TestRestoresState(t *testing.T) {
 		want       bool
 	}{
 		{Started, inactive + "Type=forking\nRestart=no\n", true},
-		{Started, inactive + "Type=simple\nRestart=on-failure\n", true},
+		{Started, inactive + "Type=simple\nRestart=always\n", true},
+		{Started, inactive + "Type=simple\nRestart=no\nUnitFileState=enabled\n", true},
 		{Started, inactive + "Type=oneshot\nRestart=no\nRemainAfterExit=yes\n", true},
 		{Started, inactive, true}, // a timer has no type
 		{Started, inactive + "Type=oneshot\nRestart=on-failure\n", false},
-		{Started, inactive + "Type=simple\nRestart=no\n", false},
+		{Started, inactive + "Type=simple\nRestart=on-failure\n", false},
 		{Started, "sysv\nstatus=stopped\nrunlevels=\n", false},
 		{Restarted, inactive + "Type=forking\n", false},
 		{Stopped, "sysv\nstatus=started\nrunlevels=\n", true},

@@ -34,7 +34,7 @@ func (p *Part) warnOfOutages() {
 func (p *Part) isIn(o program.Outage) bool {
 	ends := p.workTitled(o.Ends)
 	isLeftOut := len(ends) == 0 // the filter has warned
-	hasBegun := o.Ongoing || slices.ContainsFunc(p.workTitled(o.Begins), func(it *item) bool { return it.mayHaveRun })
+	hasBegun := o.Down || o.Unfinished || slices.ContainsFunc(p.workTitled(o.Begins), func(it *item) bool { return it.mayHaveRun })
 	hasEnded := slices.ContainsFunc(ends, func(it *item) bool { return !it.outcome().Skipped && it.outcome().Err == nil })
 	return hasBegun && !hasEnded && !isLeftOut
 }

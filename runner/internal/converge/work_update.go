@@ -22,8 +22,11 @@ type Update struct {
 	Rank    int  // lower goes first
 
 	OfLaterStage bool `json:",omitempty"` // it is resumed without work, and a later stage has begun it
-	Unfinished   bool `json:",omitempty"` // it is in a [program.Outage] from before this run
-	Repeats      bool `json:",omitempty"` // and this run only repeats the work of that
+
+	// See [program.Outage].
+	Down       bool `json:",omitempty"` // for any of its services
+	Unfinished bool `json:",omitempty"` // likewise
+	Repeats    bool `json:",omitempty"` // for all that are unfinished
 
 	host   *Host
 	part   *Part
@@ -39,8 +42,9 @@ func (p *Part) Update(ctx context.Context) *Update {
 	}
 	p.begin(ctx)
 	u := &Update{host: p.Host, part: p}
-	u.Unfinished = slices.ContainsFunc(p.steps.Outages, func(o program.Outage) bool { return o.Ongoing })
-	u.Repeats = u.Unfinished && !slices.ContainsFunc(p.steps.Outages, func(o program.Outage) bool { return o.Ongoing && !o.Repeats })
+	u.Down = slices.ContainsFunc(p.steps.Outages, func(o program.Outage) bool { return o.Down })
+	u.Unfinished = slices.ContainsFunc(p.steps.Outages, func(o program.Outage) bool { return o.Unfinished })
+	u.Repeats = u.Unfinished && !slices.ContainsFunc(p.steps.Outages, func(o program.Outage) bool { return o.Unfinished && !o.Repeats })
 	u.host.attempt(ctx, p.first(), func() error {
 		if err := u.probe(ctx); err != nil || !u.due() {
 			return err

@@ -40,17 +40,34 @@ func (st *stage) roll(ctx context.Context, seg segment, hosts []*converge.Host) 
 	}
 }
 
-// splitUpdates returns the hosts in batches. An interrupted host, which has a marker or unfinished work, may be out of
-// service, so no other starts before it has passed its gate. The others then begin with the first size, which is often a
-// trial of the new work. The exception is an update of all hosts at once, whose hosts may need each other.
+// splitUpdates returns the hosts in batches. One that is interrupted, down or unfinished may be out of service, so no
+// other starts before it has passed its gate. The others then begin with the first size, which is often a trial of the
+// new work. The exception is an update of all hosts at once, whose hosts may need each other.
 func (st *stage) splitUpdates(seg segment, serving []*converge.Host, updates map[*converge.Host]*converge.Update) [][]*converge.Host {
 	if seg.batches.Size(0, len(st.hosts)) >= len(st.hosts) {
 		return st.split(seg.batches, serving)
 	}
-	resumed := filter(serving, func(h *converge.Host) bool { return updates[h].Resumed && !updates[h].Unfinished })
-	unfinished := filter(serving, func(h *converge.Host) bool { return updates[h].Unfinished })
-	others := filter(serving, func(h *converge.Host) bool { return !updates[h].Resumed && !updates[h].Unfinished })
-	return slices.Concat(st.split(seg.batches, resumed), st.splitUnfinished(seg, unfinished, updates), st.split(seg.batches, others))
+	var resumed, down, unfinishedAndDown, unfinished, others []*converge.Host
+	for _, h := range serving {
+		switch u := updates[h]; {
+		case u.Unfinished && u.Down:
+			unfinishedAndDown = append(unfinishedAndDown, h)
+		case u.Unfinished:
+			unfinished = append(unfinished, h)
+		case u.Resumed:
+			resumed = append(resumed, h)
+		case u.Down:
+			down = append(down, h)
+		default:
+			others = append(others, h)
+		}
+	}
+	return slices.Concat(
+		st.split(seg.batches, resumed),
+		st.split(seg.batches, down),
+		st.splitUnfinished(seg, append(unfinishedAndDown, unfinished...), updates),
+		st.split(seg.batches, others),
+	)
 }
 
 // splitUnfinished keeps the hosts together if they only repeat their work, and fit into the last size. They may all have
