@@ -215,3 +215,25 @@ func TestEarlierPlanThatShowsAHandlerTwiceApplies(t *testing.T) {
 	l.must(l.applyPlan(made, l.play(tasks)))
 	l.expect(l.read("a/log"), "xx")
 }
+
+// Earlier builds ran the handler for each file of the role.
+func TestEarlierPlanThatShowsAHandlerForEachFileApplies(t *testing.T) {
+	l := newLab(t, "a")
+	l.write("roles/unit/tasks/main.yml", "[{ping: , changed_when: true, notify: restart}]")
+	l.write("roles/unit/tasks/more.yml", "[{ping: , changed_when: true, notify: restart}]")
+	l.write("roles/unit/handlers/main.yml", `[{name: restart, shell: "printf x >>{{ dir }}/log"}]`)
+	const tasks = "\ntasks: [{import_role: {name: unit}}, {include_role: {name: unit, tasks_from: more}}]"
+	made := l.pinned(l.play(tasks))
+	l.must(l.applyPlan(made, l.play(tasks)))
+	l.expect(l.read("a/log"), "x")
+
+	again := made.Tasks[len(made.Tasks)-1]
+	again.ID += "0"
+	again.Provisional = true
+	made.Tasks = append(made.Tasks, again)
+	made.Pins.Inputs, made.Snapshot = nil, ""
+	made.NamesDelegates = false
+	made.Made = time.Now()
+	l.must(l.applyPlan(made, l.play(tasks)))
+	l.expect(l.read("a/log"), "xxx")
+}

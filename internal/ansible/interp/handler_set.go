@@ -360,14 +360,15 @@ func (hs *handlerSet) findOrAppend(w *walker, t *project.Task, sc, use *scope) i
 
 // replacedBy returns the index of the handler that a new use takes over, or -1.
 func (hs handlerSet) replacedBy(w *walker, h *handler) int {
+	isEarlierPlan := w.run.book.Applied().SharesListeners
 	for i := len(hs) - 1; i >= 0; i-- {
 		switch other := &hs[i]; {
-		case other.task != h.task && (h.scope.includes == 0 || !h.sameDefinition(other)):
+		case other.task != h.task && (h.scope.includes == 0 || isEarlierPlan || !h.sameDefinition(other)):
 		case h.task.Name != "" || h.isStandIn():
 			if other.name(w) == h.name(w) {
 				return i
 			}
-		case other.task == h.task && w.run.book.Applied().SharesListeners && other.sameValuesIn(w, h.scope):
+		case other.task == h.task && isEarlierPlan && other.sameValuesIn(w, h.scope):
 			return i // the plan shows this work once
 		}
 	}

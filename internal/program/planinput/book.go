@@ -55,7 +55,7 @@ type Applied struct {
 	PlainTokens []string                      // what [PlainTokens] has returned for it
 
 	// SharesListeners says that its build gave all includes of a role the same handlers, also those without
-	// a name. Such a build also ran a handler for each of a role's names.
+	// a name. Such a build also ran a handler for each of a role's names, and for each of its files that a play uses.
 	SharesListeners bool
 }
 
