@@ -17,6 +17,9 @@ import (
 // Packages ensures that Python packages are installed or absent. The probe reads their
 // metadata; it neither starts pip nor asks an index. A package also counts as missing if
 // one of its dependencies is, except those that only apply to some platforms.
+//
+// A package whose installation was interrupted is installed again. The task can tell that in a
+// virtual environment, in ~/.local and, on Linux, in /usr/local.
 type Packages struct {
 	// Names lists requirements to install, such as "flask", "flask==3.0.3" or
 	// "celery[redis]>=5,<6". Paths, URLs and environment markers are not supported.
@@ -100,8 +103,9 @@ func (p Packages) Plan(got string) (c tasks.Change, err error) {
 		return c, err
 	}
 	installed := pyreq.Read(got)
-	pip := func(args ...string) sh.Script {
-		return "cd / && " + sh.Cmd(p.python(), append([]string{"-m", "pip", "--disable-pip-version-check", "--no-input"}, args...)...) + " >&2"
+	isPipBroken := p.Virtualenv != "" && installed["pip"] != nil && installed["pip"].Unfinished
+	if isPipBroken {
+		delete(installed, "pip")
 	}
 	for _, name := range p.Absent {
 		r, _ := pyreq.Parse(name)
@@ -109,8 +113,9 @@ func (p Packages) Plan(got string) (c tasks.Change, err error) {
 		if slices.Contains(p.Options, "--break-system-packages") {
 			args = append(args, "--break-system-packages")
 		}
-		c.Differ(r.Name, installed.State(r), "absent", pip(args...))
+		c.Differ(r.Name, installed.State(r), "absent", p.pip(args...))
 	}
+	completeOthers := p.planUnfinished(&c, installed)
 	var was, want []string
 	for _, text := range p.Names {
 		r, _ := pyreq.Parse(text)
@@ -118,16 +123,27 @@ func (p Packages) Plan(got string) (c tasks.Change, err error) {
 			was, want = append(was, unmet.Name+" "+installed.State(unmet)), append(want, text+" satisfied")
 		}
 	}
-	c.Differ("packages", strings.Join(was, "\n"), strings.Join(want, "\n"), pip(slices.Concat([]string{"install"}, p.Options, p.Names)...))
+	c.Differ("packages", strings.Join(was, "\n"), strings.Join(want, "\n"), completeOthers+p.install(p.Names...))
 	switch {
 	case c.Empty() || installed["pip"] != nil:
 	case p.Virtualenv == "":
 		return c, fmt.Errorf("%s has no pip: install it first, on Debian with the package python3-pip", p.python())
 	default: // this also completes an environment whose creation was interrupted
 		create := sh.Cmd(cmp.Or(p.Python, "python3"), "-m", "venv", p.Virtualenv) + " >&2"
+		if isPipBroken {
+			create = p.removePip() + " && " + create
+		}
 		c.Steps = slices.Insert(c.Steps, 0, tasks.Step{Op: tasks.Create, Field: "virtualenv", Was: "absent", Want: "present", Do: create})
 	}
 	return c, nil
+}
+
+func (p Packages) pip(args ...string) sh.Script {
+	return "cd / && " + sh.Cmd(p.python(), append([]string{"-m", "pip", "--disable-pip-version-check", "--no-input"}, args...)...) + " >&2"
+}
+
+func (p Packages) install(args ...string) sh.Script {
+	return p.pip(slices.Concat([]string{"install"}, p.Options, args)...)
 }
 
 // Sample simulates a host with nothing but pip.

@@ -3,6 +3,7 @@
 package pyreq
 
 import (
+	"iter"
 	"slices"
 	"strings"
 
@@ -69,7 +70,13 @@ func (r Requirement) Example() string {
 // List is a Python program, for python -c, that prints "has NAME VERSION" for each package on
 // its path, and "needs REQUIREMENT" for each of that one's dependencies. Importing
 // importlib.metadata would take several times as long.
+//
+// pip writes the file INSTALLER last, so a package without it gets the line "unfinished", except where
+// the system's own packages lie. A name with a tilde is what pip has set aside for an upgrade.
 const List = `import os, sys
+def is_for_pip(top):
+    in_venv = sys.prefix != getattr(sys, "base_prefix", sys.prefix) and top.startswith(sys.prefix + "/")
+    return in_venv or "/.local/lib/" in top or sys.platform.startswith("linux") and top.startswith("/usr/local/lib")
 def lines(path):
     try:
         with open(path, "rb") as f:
@@ -83,7 +90,7 @@ for top in sys.path:
     except EnvironmentError:
         continue
     for name in names:
-        if not name.endswith((".dist-info", ".egg-info", "EGG-INFO")):
+        if name.startswith("~") or not name.endswith((".dist-info", ".egg-info", "EGG-INFO")):
             continue
         at, fields, needs, extra = os.path.join(top, name), {}, [], ""
         for path in at + "/METADATA", at + "/PKG-INFO", at:
@@ -101,6 +108,8 @@ for top in sys.path:
                 needs.append(line + extra)
         if "Name" in fields and "Version" in fields:
             print("\nneeds ".join(["has %(Name)s %(Version)s" % fields] + needs))
+            if name.endswith(".dist-info") and is_for_pip(top) and not os.path.exists(at + "/INSTALLER"):
+                print("unfinished")
 `
 
 // Installed has the packages of an environment, by their normalized names.
@@ -108,8 +117,9 @@ type Installed map[string]*Package
 
 // Package is an installed package.
 type Package struct {
-	Version string
-	needs   []string
+	Version    string
+	Unfinished bool // its installation was interrupted, although pip takes it for complete
+	needs      []string
 }
 
 // Read returns the packages that [List] has printed. It ignores other lines. Of two
@@ -126,6 +136,8 @@ func Read(listing string) Installed {
 			}
 		case "needs":
 			last.needs = append(last.needs, rest)
+		case "unfinished":
+			last.Unfinished = true
 		}
 	}
 	return all
@@ -148,24 +160,51 @@ func (all Installed) Has(r Requirement) bool {
 // Unmet returns r, or the first of its dependencies that is not satisfied. Dependencies
 // that only apply to some platforms or versions of Python are not checked.
 func (all Installed) Unmet(r Requirement) (Requirement, bool) {
-	seen := map[string]bool{}
-	for queue := []Requirement{r}; len(queue) > 0; queue = queue[1:] {
-		r := queue[0]
-		if !all.Has(r) {
-			return r, true
-		}
-		key := r.Name + " " + strings.Join(r.Extras, ",")
-		if seen[key] {
-			continue
-		}
-		seen[key] = true
-		for _, need := range all[r.Name].needs {
-			text, marker, conditional := strings.Cut(need, ";")
-			extra := extraMarker().FindStringSubmatch(marker)
-			if next, ok := Parse(text); ok && (!conditional || extra != nil && slices.Contains(r.Extras, normalize(extra[1]))) {
-				queue = append(queue, next)
-			}
+	for needed := range all.withDependencies(r, false) {
+		if !all.Has(needed) {
+			return needed, true
 		}
 	}
 	return Requirement{}, false
+}
+
+// Needs reports whether r or one of its dependencies, on any platform, is satisfied by the package of that name.
+func (all Installed) Needs(r Requirement, name string) bool {
+	for needed := range all.withDependencies(r, true) {
+		if needed.Name == name && all.Has(needed) {
+			return true
+		}
+	}
+	return false
+}
+
+// withDependencies yields r, and the dependencies of each requirement that is satisfied.
+func (all Installed) withDependencies(r Requirement, anyPlatform bool) iter.Seq[Requirement] {
+	return func(yield func(Requirement) bool) {
+		seen := map[string]bool{}
+		for queue := []Requirement{r}; len(queue) > 0; queue = queue[1:] {
+			r := queue[0]
+			if !yield(r) {
+				return
+			}
+			key := r.Name + " " + strings.Join(r.Extras, ",")
+			if all.Has(r) && !seen[key] {
+				seen[key] = true
+				queue = append(queue, all[r.Name].dependencies(r.Extras, anyPlatform)...)
+			}
+		}
+	}
+}
+
+func (p *Package) dependencies(extras []string, anyPlatform bool) (all []Requirement) {
+	for _, need := range p.needs {
+		text, marker, conditional := strings.Cut(need, ";")
+		extra := extraMarker().FindStringSubmatch(marker)
+		isOfExtra := extra != nil && slices.Contains(extras, normalize(extra[1]))
+		isOfPlatform := anyPlatform && !strings.Contains(marker, "extra")
+		if r, ok := Parse(text); ok && (!conditional || isOfExtra || isOfPlatform) {
+			all = append(all, r)
+		}
+	}
+	return all
 }
