@@ -240,13 +240,31 @@ func TestQuestionsMustEnd(t *testing.T) {
 	_, err := l.apply(t.Context(), runner.Options{}, func(p *recipes.Play) error {
 		a, _ := p.Inventory.Host("a")
 		n++
-		p.Fact(a, strings.Repeat("why", n), "echo")
+		p.Fact(a, "why"+strconv.Itoa(n), "echo")
 		return nil
 	})
-	const builds = 1 + 8 + 1 // to prepare the job, for each round, and with the last answers
+	const builds = 1 + 100 + 1 // to prepare the job, for each round, and with the last answers
 	var ne *recipes.NeedsError
-	if !errors.As(err, &ne) || n != builds || !strings.HasPrefix(err.Error(), "after 8 rounds: facts are not known: whywhy") {
+	if !errors.As(err, &ne) || n != builds || !strings.HasPrefix(err.Error(), "after 100 rounds: facts are not known: why") {
 		t.Errorf("%d builds: %v", n, err)
+	}
+}
+
+func TestLoopMayReturnAtEachUnknownFact(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a")
+	var answers int
+	_, err := l.apply(t.Context(), runner.Options{}, func(p *recipes.Play) error {
+		a, _ := p.Inventory.Host("a")
+		for answers = 0; answers < 20; answers++ {
+			if _, known := p.Fact(a, "app "+strconv.Itoa(answers), "echo"); !known {
+				return nil
+			}
+		}
+		return nil
+	})
+	if err != nil || answers != 20 {
+		t.Errorf("%d answers: %v", answers, err)
 	}
 }
 

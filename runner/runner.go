@@ -54,7 +54,7 @@ func (r *Runner) engine() engine.Engine {
 // Apply builds a play and runs its stages in order. A host that fails does no later
 // work. Once a host has been contacted, the last event is always a summary.
 //
-// If the play needs facts, Apply gathers them and builds it again; after 8 rounds that is
+// If the play needs facts, Apply gathers them and builds it again; after 100 rounds that is
 // a [*recipes.NeedsError]. A host that cannot be asked has failed, and if the whole play
 // depends on its answer, no host does anything. A host that a stage creates (see
 // [recipes.Stage.Creates]) is asked after that stage, and the play must then still begin

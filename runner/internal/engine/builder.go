@@ -16,8 +16,9 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/converge"
 )
 
-// maxRounds is how often the answers of hosts may lead to new questions.
-const maxRounds = 8
+// maxRounds is how often the answers of hosts may lead to new questions. A loop that returns at the first unknown fact
+// takes a round for each.
+const maxRounds = 100
 
 // maxIdle is how often in a row a play may grow by stages that do nothing.
 const maxIdle = 100
@@ -361,7 +362,7 @@ func (b *builder) play(ctx context.Context) (*recipes.Play, error) {
 			b.keepSavedValues(play)
 			return play, b.missing(play)
 		case round == maxRounds:
-			return nil, fmt.Errorf("after %d rounds: %w", maxRounds, &recipes.NeedsError{Needs: needs})
+			return nil, fmt.Errorf("after %d rounds: %w; ask for all facts before you return, and under the same names in each build", maxRounds, &recipes.NeedsError{Needs: needs})
 		}
 		b.prepareHosts(ctx, play, needs)
 		needs = b.obtainable(play)
