@@ -11,7 +11,7 @@ import (
 // roles is what a run has done to the roles of a machine's PostgreSQL servers. They are apart from its accounts, since
 // the server's own package and service come first, and bring no roles but the standard ones.
 type roles struct {
-	first    map[string]*Step // to use each role, by the title of its task; nil if that may have existed
+	first    map[string]*Step // to use a role of each name on any server, since two logins may lead to one; nil if that may have existed
 	packages []string
 	unknown  bool // any role may exist by now
 }
@@ -19,7 +19,7 @@ type roles struct {
 // assume notes a task that may have run before the first run.
 func (r *roles) assume(d declaration) {
 	for _, role := range d.roles() {
-		delete(r.first, role.String())
+		delete(r.first, role.Name)
 	}
 	if d.mayCreateRoles() {
 		clear(r.first)
@@ -33,9 +33,13 @@ func (r *roles) note(d declaration, first *Step) {
 		return
 	}
 	for _, role := range d.roles() {
-		_, used := r.first[role.String()]
-		if !used && r.mayLack(role) {
-			r.first[role.String()] = first
+		_, used := r.first[role.Name]
+		switch {
+		case used:
+		case r.mayLack(role):
+			r.first[role.Name] = first
+		default:
+			r.first[role.Name] = nil
 		}
 	}
 	for _, altered := range d.Alters {
@@ -46,8 +50,17 @@ func (r *roles) note(d declaration, first *Step) {
 	r.unknown = d.mayCreateRoles()
 }
 
+// isLocal is false if a login may lead to another machine, where other hosts may have created roles, or to a server that
+// the title of its task does not name.
+func isLocal(l postgresql.Login) bool {
+	return !effect.IsOtherMachine(l.Host) && len(l.Parameters) == 0 && len(l.Defaults) == 0
+}
+
 // mayLack is false for a standard role, that of the login, and one that a package may have made for its own database.
 func (r *roles) mayLack(role postgresql.Role) bool {
+	if !isLocal(role.Login) {
+		return false
+	}
 	isOwnPackage := func(name string) bool { return strings.HasPrefix(name, role.Name) }
 	return role.Name != "postgres" && !strings.HasPrefix(role.Name, "pg_") && role.Name != role.Login.User && !slices.ContainsFunc(r.packages, isOwnPackage)
 }
@@ -55,26 +68,23 @@ func (r *roles) mayLack(role postgresql.Role) bool {
 // findEarlyUse returns an error if an earlier step has needed the role that a later one has created.
 func (r *roles) findEarlyUse(later declaration, created bool) error {
 	role, isRole := later.step.Task.(postgresql.Role)
-	if !isRole || !created {
+	if !isRole || !created || !isLocal(role.Login) {
 		return nil
 	}
-	earlier := r.first[role.String()]
+	earlier := r.first[role.Name]
 	if earlier == nil || earlier.MayFail || earlier.Host != later.step.Host {
 		return nil
 	}
 	_, isSame := earlier.Task.(postgresql.Role)
-	if isSame {
+	isOnServer := func(needed postgresql.Role) bool { return needed.String() == role.String() }
+	if isSame || !slices.ContainsFunc(declare(earlier).roles(), isOnServer) {
 		return nil
 	}
 	return tooEarly(earlier, "the postgresql role "+role.Name, later.step)
 }
 
-// roles returns those that the task manages, or fails without. It leaves out a server on another machine, where other hosts
-// may have created them.
+// roles returns those that the task manages, or fails without.
 func (d declaration) roles() (all []postgresql.Role) {
-	if effect.Has(d.Effects, effect.Remote) {
-		return nil
-	}
 	switch t := d.step.Task.(type) {
 	case postgresql.Role:
 		all = append(all, t)
