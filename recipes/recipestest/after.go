@@ -28,9 +28,10 @@ import (
 // A file that neither play writes counts as empty, so an edited file.Replace shows no work there.
 // Likewise, only what the plays make is there for a drop-in with Only or a grant with Exact to remove.
 //
-// The functions of [recipes.Host.After] in the earlier play are called at the first Check or Apply, with
-// what [World.Prints] and [World.Outputs] have set by then. To simulate a host that has changed since, call Prints for
-// the tasks that they add, too. If the earlier play fails there, the test logs that, and the remaining ones find a new host.
+// A task that a function of [recipes.Host.After] adds, in either play, has the work of a new host. Beyond that, it only
+// shows the removal of what the earlier play has certainly left, or a failure because of that. To find out, the first Check or
+// Apply calls the functions of the earlier play. After [World.Prints] or [World.Outputs] it does not, since those may
+// describe a host that has changed since.
 func SimulateAfter(t testing.TB, earlier, play *recipes.Play) *World {
 	t.Helper()
 	before, w := Simulate(t, earlier), Simulate(t, play)
@@ -55,47 +56,29 @@ func SimulateAfter(t testing.TB, earlier, play *recipes.Play) *World {
 	w.unseen = before.unseen
 	w.refresh()
 	w.earlier = earlier
-	w.past = past{met: map[heir]bool{}, heirs: map[string][]ownedStep{}}
-	if hasAfter(earlier) {
-		w.past.unrehearsed = first
-	}
+	w.additions = newAdditions(first)
 	w.inherit()
 	return w
 }
 
 // past relates the steps of the earlier play to those of the later one.
 type past struct {
-	unrehearsed *recipes.Play // the earlier play, until the tasks of its After are known
-	added       []ownedStep   // those tasks
-
-	namesakes map[[2]string][]place  // of the earlier play, by host and name
-	steps     map[string][]ownedStep // its plain and its added steps, by the host that runs them
-	later     map[string][]ownedStep // the plain steps of the later play
-	heirs     map[string][]ownedStep // the steps that its runs have added
-	met       map[heir]bool          // the same
+	namesakes      map[[2]string][]place  // of the earlier play, by host and name
+	earlier, later map[string][]ownedStep // the listed steps of each play, by the host that runs them
 }
 
-// heir is a task of the later play.
-type heir struct {
-	at
-	name string
-}
-
-// edition is the steps that one host runs before and after an edit of the recipe.
+// edition is the plain steps that one host runs before and after an edit of the recipe.
 type edition struct {
 	host           string
 	earlier, later []ownedStep
-	first          int // the later ones before this have inherited
 }
 
 // isHeir reports whether a later step has yet to see what the earlier ones have left.
-func (w *World) isHeir(e edition, i int) bool {
-	return i >= e.first && !w.matched[[2]string{e.later[i].owner, e.later[i].Title}]
-}
+func (w *World) isHeir(s ownedStep) bool { return !w.matched[[2]string{s.owner, s.Title}] }
 
 // inherit lets the tasks that are new to the world see what the earlier play has left.
 func (w *World) inherit() {
-	w.listSteps()
+	w.past = past{workOf(w.earlier), stepsByHost(w.earlier), stepsByHost(w.play)}
 	for host, part := range partsOf(w.earlier) {
 		skipped := rescuesOf(part)
 		for s := range stepsOf(part) {
@@ -107,32 +90,17 @@ func (w *World) inherit() {
 				w.order.assume(hostOf(host, s), s.Task)
 			}
 			if key := [2]string{host, s.Title}; !skipped[s] && !w.matched[key] {
-				w.applied(host, s, w.work()[key])
+				w.applied(host, s)
 			}
 		}
 	}
-	for _, s := range w.past.added {
-		if key := [2]string{s.owner, s.Title}; !w.matched[key] {
-			w.applied(s.owner, s.Step, w.work()[key])
-		}
-	}
 	for host, later := range w.past.later {
-		w.inheritEdits(edition{host: host, earlier: w.past.steps[host], later: later})
+		w.inheritEdits(edition{host, plain(w.past.earlier[host]), plain(later)})
 	}
 	if w.rebuild != nil || len(w.facts.samples) > 0 {
 		for key := range w.work() {
 			w.matched[key] = true
 		}
-	}
-}
-
-func (w *World) listSteps() {
-	p := &w.past
-	p.namesakes, p.steps, p.later = workOf(w.earlier), plainSteps(w.earlier), plainSteps(w.play)
-	for _, s := range p.added {
-		key, host := [2]string{s.owner, s.Title}, hostOf(s.owner, s.Step)
-		p.namesakes[key] = append(p.namesakes[key], places(s.owner, s.Step)...)
-		p.steps[host] = append(p.steps[host], s)
 	}
 }
 
@@ -157,15 +125,16 @@ func rescuesOf(part *program.Part) map[*program.Step]bool {
 }
 
 // applied lets the later tasks with the name of an earlier play's step see what that has left.
-func (w *World) applied(host string, s *program.Step, later []place) {
-	namesakes := w.past.namesakes[[2]string{host, s.Title}]
+func (w *World) applied(host string, s *program.Step) {
+	key := [2]string{host, s.Title}
+	namesakes := w.past.namesakes[key]
 	for _, done := range places(host, s) {
 		if !hasSample(done.task) {
 			continue
 		}
 		_, left := sampleOf(done.task)
 		seen := map[at]bool{} // many tasks of one name may share a probe
-		for _, p := range later {
+		for _, p := range w.work()[key] {
 			isEdited := !slices.ContainsFunc(namesakes, func(old place) bool { return old.at == p.at && reflect.DeepEqual(old.task, p.task) })
 			switch {
 			case s.Flow != nil && p.at != done.at: // a module's call is the same only with the same arguments
@@ -195,7 +164,7 @@ func (w *World) appliedBeforeEdit(earlier tasks.Task, p place) {
 func (w *World) inheritPackages(e edition) {
 	for i, s := range e.later {
 		set, isSet := s.Task.(packages.Set)
-		if !isSet || !w.isHeir(e, i) || w.past.namesakes[[2]string{s.owner, s.Title}] != nil {
+		if !isSet || !w.isHeir(s) || w.past.namesakes[[2]string{s.owner, s.Title}] != nil {
 			continue
 		}
 		output, related := packagesAfter(tasksOf(slices.Concat(e.earlier, e.later[:i])), set)
@@ -220,7 +189,7 @@ func (w *World) inheritFiles(e edition) {
 			continue
 		}
 		rewritten = append(rewritten, rewrittenBy(s.Task, output)...)
-		if w.isHeir(e, i) {
+		if w.isHeir(s) {
 			w.correct(s, output)
 		}
 	}
@@ -261,9 +230,14 @@ func (w *World) correct(s ownedStep, predicted string) {
 	case err == nil && !w.showsWork(where, s.Task):
 		w.undo(where, s.Task, predicted)
 	case err != nil && (isLink || errors.As(err, new(*file.KindError))):
-		w.undo(where, s.Task, predicted)
-		w.certainErrors[[2]string{s.owner, err.Error()}] = true
+		w.failWith(s, predicted, err)
 	}
+}
+
+// failWith gives a task an output that it cannot be planned from, whatever changes before it.
+func (w *World) failWith(s ownedStep, output string, err error) {
+	w.undo(probeAt(hostOf(s.owner, s.Step), s.Task.Probe()), s.Task, output)
+	w.certainErrors[[2]string{s.owner, err.Error()}] = true
 }
 
 func (w *World) showsWork(where at, t tasks.Task) bool {
@@ -283,20 +257,40 @@ func (w *World) current(where at, t tasks.Task) string {
 // ownedStep is a step with the host whose work it is.
 type ownedStep struct {
 	*program.Step
-	owner string
+	owner, stage string
+	mayNotRun    bool // it is in a rescue, or around the work of a rolling update
 }
 
-// plainSteps returns the tasks that a play runs if none fails, by the host that runs them.
-func plainSteps(play *recipes.Play) map[string][]ownedStep {
+// isPlain reports whether the step is a task that the play runs if none fails.
+func (s ownedStep) isPlain() bool {
+	return s.Task != nil && s.Flow == nil && s.Marker == nil && !s.mayNotRun
+}
+
+func plain(steps []ownedStep) []ownedStep {
+	return slices.DeleteFunc(slices.Clone(steps), func(s ownedStep) bool { return !s.isPlain() })
+}
+
+// stepsByHost returns the steps of a play, by the host that runs them.
+func stepsByHost(play *recipes.Play) map[string][]ownedStep {
 	all := map[string][]ownedStep{}
-	for owner, part := range partsOf(play) {
-		rescues := rescuesOf(part)
-		for s := range program.Walk(part.Work...) {
-			if s.Task != nil && s.Flow == nil && s.Marker == nil && !rescues[s] {
-				host := hostOf(owner, s)
-				all[host] = append(all[host], ownedStep{s, owner})
+	for _, stage := range play.Stages {
+		for owner, part := range partsOfStage(stage) {
+			for _, s := range ownedSteps(owner, stage.Name, part) {
+				host := hostOf(owner, s.Step)
+				all[host] = append(all[host], s)
 			}
 		}
+	}
+	return all
+}
+
+func ownedSteps(owner, stage string, part *program.Part) (all []ownedStep) {
+	rescues := rescuesOf(part)
+	for s := range program.Walk(part.Work...) {
+		all = append(all, ownedStep{s, owner, stage, rescues[s]})
+	}
+	for s := range program.Walk(slices.Concat(part.Before, part.After, part.Gate)...) {
+		all = append(all, ownedStep{s, owner, stage, true})
 	}
 	return all
 }

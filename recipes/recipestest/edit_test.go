@@ -45,21 +45,14 @@ func systemEdits() map[string]edit {
 	database := func(encoding string) postgresql.Database {
 		return postgresql.Database{Name: "shop", Encoding: encoding}
 	}
-	old := dropIn("old", false)
-	elsewhere := grant("INSERT", false)
-	elsewhere.Objects = []string{"log"}
 	return map[string]edit{
 		"another encoding":                    becomes("fails", database("UTF8"), database("LATIN1")),
 		"encoding after a script":             becomes("restarts", database("UTF8"), command.Command{Name: "drop", Script: "dropdb shop", Creates: "/dropped"}, database("LATIN1")),
 		"encoding after a drop":               becomes("restarts", database("UTF8"), postgresql.Database{Name: "shop", Absent: true}, database("LATIN1")),
 		"encoding is respelled":               becomes("nothing", database("UTF8"), database("utf-8")),
+		"encoding may be an alias":            becomes("restarts", database("UNICODE"), database("UTF8")),
+		"encoding may get an alias":           becomes("restarts", database("LATIN1"), database("ISO-8859-1")),
 		"encoding is left alone":              becomes("nothing", database("UTF8"), database("")),
-		"only drop-in now":                    replaces("restarts", restarting{old, dropIn("new", false)}, dropIn("new", true)),
-		"only drop-in anyway":                 becomes("nothing", dropIn("new", false), dropIn("new", true)),
-		"still the only drop-in":              replaces("nothing", restarting{old, dropIn("new", true)}, dropIn("new", true)),
-		"other drop-in goes first":            replaces("nothing", restarting{old, systemd.DropIn{Unit: old.Unit, Name: "old", Absent: true}, dropIn("new", false)}, dropIn("new", true)),
-		"exact grant now":                     replaces("restarts", restarting{grant("INSERT", false), grant("SELECT", false)}, grant("SELECT", true)),
-		"exact grant anyway":                  replaces("nothing", restarting{elsewhere, grant("SELECT", false)}, grant("SELECT", true)),
 		"owner is not recursive now":          becomes("nothing", file.Permissions{Path: "/srv", Owner: "ann:ann", Recursive: true}, file.Permissions{Path: "/srv", Owner: "ann:ann"}),
 		"mode of a file is not recursive now": becomes("nothing", file.Permissions{Path: "/srv", Mode: 0o644, Recursive: true}, file.Permissions{Path: "/srv", Mode: 0o644}),
 		"another group":                       becomes("restarts", member("adm"), member("adm", "sudo")),

@@ -1,6 +1,7 @@
 package recipestest
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -22,7 +23,9 @@ type hosts struct {
 	misuse error // the first one
 
 	differed, undone tally
-	turns            []turn // of an Apply, in order
+	turns            []turn             // of an Apply, in order
+	changed          map[[3]string]bool // by owner, ID and name; see [hosts.restoreAfterEvent]
+	stage            string             // of the latest event
 }
 
 // tally says where some kind of result has occurred.
@@ -53,6 +56,7 @@ func noSample(t simulation.Task, advice string) error {
 }
 
 func (h *hosts) Report(e report.Event) {
+	h.stage = cmp.Or(e.Stage, h.stage)
 	if e.Kind != report.Task {
 		return
 	}
@@ -61,6 +65,7 @@ func (h *hosts) Report(e report.Event) {
 	}
 	if !h.check {
 		h.turns = withOutcome(h.turns, e)
+		h.restoreAfterEvent(e)
 	}
 	f := h.failureOf(simulation.Task{Owner: e.Host, Name: e.Task, ID: e.ID})
 	if f != nil && (e.Result == report.Failed || e.Result == report.Rescued) {
@@ -123,7 +128,7 @@ func (h *hosts) printed(t simulation.Task) (string, error) {
 // meet takes note of a task that the run may have added.
 func (h *hosts) meet(t simulation.Task, where at) {
 	h.world.noteOpposable(t.Host, t.Task)
-	isNew := h.world.inheritAdded(t, where)
+	isNew := h.world.meetAdded(h.stage, t)
 	out, known := h.world.prints[where]
 	if isNew && known {
 		h.memory.prints[where] = out // a check has its own copy
@@ -136,6 +141,7 @@ func (h *hosts) Apply(t simulation.Task, c tasks.Change, notify []*recipes.Handl
 		f.id = t.ID
 		if f.left != nil || c.Always { // no probe can show that such a script has changed nothing
 			h.Notify(t.Host, notify)
+			h.world.restoreAfterChange(t)
 		}
 		if f.left != nil {
 			h.memory.set(where, *f.left)
@@ -143,13 +149,11 @@ func (h *hosts) Apply(t simulation.Task, c tasks.Change, notify []*recipes.Handl
 		return errors.New("the apply script failed")
 	}
 	h.Notify(t.Host, notify)
-	if h.world.earlier != nil {
-		h.world.matched[key] = true // what that play has left is out of date
-	}
+	h.world.restoreAfterChange(t)
 	if sampler, ok := t.Task.(tasks.Sampler); ok {
 		_, after := sampler.Sample()
 		h.memory.done(where, t.Task, after)
-		h.world.undoOpposites(t.Host, t.Task)
+		h.world.undoOpposites(t)
 	} else if len(h.world.then[key]) == 0 && !c.Always {
 		return noSample(t, "use World.Then to say what its probe prints once it is applied")
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/runner/simulation"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/packages"
 	"github.com/hrun-dev/hrun/tasks/postgresql"
@@ -52,11 +53,11 @@ func clash[T ~string](a, b T) bool { return a != "" && b != "" && a != b }
 
 // overlap reports whether two grants concern one role and one object.
 func overlap(a, b postgresql.Grant) bool {
-	scope := func(g postgresql.Grant) [6]any {
-		return [...]any{g.Login.Host, g.Login.Port, cmp.Or(g.Database, g.Login.Database), cmp.Or(g.Schema, "public"), cmp.Or(g.On, postgresql.Tables), g.Future}
+	scope := func(g postgresql.Grant) [4]any {
+		return [...]any{cmp.Or(g.Database, g.Login.Database), cmp.Or(g.Schema, "public"), cmp.Or(g.On, postgresql.Tables), g.Future}
 	}
 	sharesObject := a.All || b.All || len(a.Objects)+len(b.Objects) == 0 || intersect(a.Objects, b.Objects)
-	return scope(a) == scope(b) && sharesObject && intersect(a.Roles, b.Roles)
+	return isSameServer(a.Login, b.Login) && scope(a) == scope(b) && sharesObject && intersect(a.Roles, b.Roles)
 }
 
 func intersect(a, b []string) bool {
@@ -109,44 +110,59 @@ func (w *World) noteOpposable(host string, t tasks.Task) {
 }
 
 // undoOpposites gives work to the opposites of a task that has been applied.
-func (w *World) undoOpposites(host string, applied tasks.Task) {
-	if !mayHaveOpposite(applied) {
+func (w *World) undoOpposites(applied simulation.Task) {
+	if !mayHaveOpposite(applied.Task) {
 		return
 	}
-	for _, t := range w.opposable[host] {
-		w.undoIfOpposite(host, applied, t)
+	for _, t := range w.opposable[applied.Host] {
+		w.undoIfOpposite(applied, t)
 	}
 }
 
 // undoIfOpposite leaves a task alone that has work anyway, since that may be more than the other has undone.
-func (w *World) undoIfOpposite(host string, applied, t tasks.Task) {
-	if !areOpposites(applied, t) {
+func (w *World) undoIfOpposite(applied simulation.Task, t tasks.Task) {
+	if !areOpposites(applied.Task, t) {
 		return
 	}
-	where := probeAt(host, t.Probe())
-	if isInSync(t, w.current(where, t)) {
-		w.reopen(where, t, outputAfterOpposite(applied, t))
+	where := probeAt(applied.Host, t.Probe())
+	r := reopening{place: place{where, t}, cause: applied, before: w.current(where, t), after: outputAfterOpposite(applied.Task, t)}
+	if isInSync(t, r.before) {
+		w.reopen(where, t, r.after)
+		w.reopened[applied.Host] = append(w.reopened[applied.Host], r)
 	}
 }
 
 // inheritOpposites gives work to the steps whose opposite the earlier play has left in effect.
 func (w *World) inheritOpposites(e edition) {
-	var standing []tasks.Task
-	for _, s := range e.earlier {
-		if s.If == nil && mayHaveOpposite(s.Task) {
-			standing = append(withoutOpposites(standing, s.Task), s.Task)
-		}
-	}
-	for i, s := range e.later {
-		if w.isHeir(e, i) {
-			for _, t := range standing {
-				w.undoIfOpposite(e.host, t, s.Task)
-			}
+	standing := standingAfter(w.past.earlier[e.host])
+	for _, s := range e.later {
+		if w.isHeir(s) {
+			w.oppose(e.host, standing, s.Task)
 		}
 		if s.If == nil {
 			standing = withoutOpposites(standing, s.Task)
 		}
 	}
+}
+
+func (w *World) oppose(host string, standing []tasks.Task, t tasks.Task) {
+	for _, other := range standing {
+		w.undoIfOpposite(simulation.Task{Host: host, Task: other}, t)
+	}
+}
+
+// standingAfter returns the tasks that may have opposites, and are certain to be in effect after some steps.
+func standingAfter(steps []ownedStep) (standing []tasks.Task) {
+	for _, s := range steps {
+		if s.Kind == program.Try || s.Kind == program.Barrier {
+			continue
+		}
+		standing = slices.DeleteFunc(standing, func(t tasks.Task) bool { return mayUndo(s.Task, t) })
+		if s.isPlain() && s.If == nil && mayHaveOpposite(s.Task) {
+			standing = append(standing, s.Task)
+		}
+	}
+	return standing
 }
 
 func withoutOpposites(all []tasks.Task, t tasks.Task) []tasks.Task {

@@ -124,7 +124,6 @@ type stepKey [4]string
 type listedStep struct {
 	*firstrun.Step
 	conditional bool // it only runs if it is pending
-	branches    bool // it calls a function of After
 }
 
 // listedSteps returns the steps of a play, except for flows, of which only the run knows what they do and where.
@@ -141,7 +140,7 @@ func listedSteps(play *recipes.Play) map[stepKey]listedStep {
 					step := &firstrun.Step{
 						Task: s.Task, Title: s.Title, Host: hostOf(host, s), User: s.User, Caller: s.Caller, MayFail: s.IgnoreFailure || rescued[s],
 					}
-					steps[stepKey{stage.Name, host, s.ID, s.Title}] = listedStep{step, s.Marker != nil || s.If != nil, s.Kind == program.After}
+					steps[stepKey{stage.Name, host, s.ID, s.Title}] = listedStep{step, s.Marker != nil || s.If != nil}
 				}
 			}
 		}

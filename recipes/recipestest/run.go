@@ -41,8 +41,9 @@ func (w *World) Check() string {
 func (w *World) Apply() string {
 	w.t.Helper()
 	w.recallAdded()
-	h := &hosts{world: w, memory: w.memory}
+	h := &hosts{world: w, memory: w.memory, changed: map[[3]string]bool{}}
 	text := w.run(h)
+	w.additions = nil // what the earlier play has left is out of date
 	err := w.order.follow(w.play, h.turns)
 	if err != nil {
 		w.t.Fatal(err)

@@ -17,7 +17,8 @@ import (
 //
 // Tasks with the same probe see each other's changes. Otherwise a task only affects
 // its own probe; use [World.Then] for side effects. But tasks that undo each other's files,
-// systemd units, packages or PostgreSQL grants have work to do in every Apply, as on a real host.
+// systemd units, packages or PostgreSQL grants have work to do in every Apply, as on a real host,
+// unless a script, a handler or another task in between may have done that work.
 // A host that a stage creates exists once that stage has been applied.
 //
 // Naming a task that the host does not have fails the test, unless [recipes.Host.After],
@@ -28,6 +29,7 @@ type World struct {
 	work func() map[[2]string][]place // by host and name; only tests that name a task need it
 
 	repeats func() map[[3]string]bool // see [repeatsOf]
+	listed  func() map[stepKey]listedStep
 
 	rebuild program.Rebuild[*recipes.Play] // nil unless the play may depend on results
 	whole   bool                           // the first play has all stages, so later builds are only compared with it
@@ -36,6 +38,8 @@ type World struct {
 	earlier *recipes.Play                  // see [SimulateAfter]; may be nil
 	past    past                           // what that has left
 	matched map[[2]string]bool             // by host and name: the tasks that have seen what it has left
+
+	additions *additions // nil unless the tasks of After can be related to that play
 
 	certainErrors map[[2]string]bool // by host and text: those that no earlier task can have fixed
 
@@ -47,9 +51,9 @@ type World struct {
 
 	outputs  map[[2]string]string // of tasks that always run
 	unplaced map[[2]string]string // what probes print whose tasks have not been added yet
-	told     map[[2]string]string // all that [World.Prints] has set
 
 	opposable map[string][]tasks.Task // by the host that runs them; see [areOpposites]
+	reopened  map[string][]reopening  // by that host, too
 
 	order  order
 	facts  sampledFacts
@@ -77,7 +81,7 @@ func Simulate(t testing.TB, play *recipes.Play) *World {
 		t: t, order: newOrder(), facts: newSampledFacts(), memory: newMemory(), matched: map[[2]string]bool{}, certainErrors: map[[2]string]bool{},
 		handlers: map[string][]program.Marker{}, dynamic: map[string]bool{}, interpreted: map[string]bool{},
 		outputs: map[[2]string]string{}, unplaced: map[[2]string]string{}, creators: map[string][]string{},
-		told: map[[2]string]string{}, opposable: map[string][]tasks.Task{},
+		opposable: map[string][]tasks.Task{}, reopened: map[string][]reopening{},
 		then: map[[2]string][]func(){}, fails: map[[2]string]failures{}, lived: map[string]bool{}, made: map[string]bool{},
 	}
 	w.whole = len(play.Needs()) == 0
@@ -93,6 +97,7 @@ func (w *World) adopt(play *recipes.Play) {
 	w.stages = append(w.stages, play.Stages...)
 	w.play, w.work = play, sync.OnceValue(func() map[[2]string][]place { return workOf(play) })
 	w.repeats = sync.OnceValue(func() map[[3]string]bool { return repeatsOf(play) })
+	w.listed = sync.OnceValue(func() map[stepKey]listedStep { return listedSteps(play) })
 	for host, part := range partsOf(play) {
 		for s := range stepsOf(part) {
 			w.add(host, s, s.Marker != nil || slices.Contains(slices.Concat(part.Before, part.After, part.Gate), s))
@@ -163,7 +168,7 @@ func (w *World) addHandler(host string, m program.Marker) {
 func (w *World) Prints(host, task, text string) {
 	w.t.Helper()
 	found := w.find(host, task)
-	w.told[[2]string{host, task}] = text
+	w.forgetAdditions()
 	for _, p := range found {
 		w.set(p.at, text)
 		w.order.assume(p.host, p.task)
@@ -179,6 +184,7 @@ func (w *World) Prints(host, task, text string) {
 func (w *World) Outputs(host, task, stdout string) {
 	w.t.Helper()
 	w.find(host, task)
+	w.forgetAdditions()
 	w.outputs[[2]string{host, task}] = stdout
 }
 
