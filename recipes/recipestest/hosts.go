@@ -23,6 +23,7 @@ type hosts struct {
 	misuse error // the first one
 
 	differed, undone tally
+	acted            bool               // it has done more than refuse tasks, which fixes nothing
 	turns            []turn             // of an Apply, in order
 	changed          map[[3]string]bool // by owner, ID and name; see [hosts.restoreAfterEvent]
 	stage            string             // of the latest event
@@ -71,6 +72,7 @@ func (h *hosts) Report(e report.Event) {
 	if f != nil && (e.Result == report.Failed || e.Result == report.Rescued) {
 		f.id = e.ID // it may have failed before it could be applied
 	}
+	h.acted = h.acted || f != nil || e.Result == report.Changed // a test that asks for a failure expects a retry to work
 	// A simulated host has no files to forecast, so any repeat would wait for the changes before it.
 	if e.Result != report.Waiting || !h.world.repeats()[[3]string{e.Stage, e.Host, e.ID}] {
 		h.story.add(e)
@@ -137,6 +139,7 @@ func (h *hosts) meet(t simulation.Task, where at) {
 
 func (h *hosts) Apply(t simulation.Task, c tasks.Change, notify []*recipes.Handler) error {
 	where, key := probeAt(t.Host, t.Task.Probe()), [2]string{t.Owner, t.Name}
+	h.acted = true
 	if f := h.failureOf(t); f != nil {
 		f.id = t.ID
 		if f.left != nil || c.Always { // no probe can show that such a script has changed nothing

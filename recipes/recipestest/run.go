@@ -51,7 +51,7 @@ func (w *World) Apply() string {
 	w.endFailures(text)
 	w.facts.follow(h.turns)
 	w.undoConflicts(h.undone.hosts)
-	w.cured = w.cured || len(h.differed.hosts) > 0
+	w.cured = w.cured || h.acted && len(h.differed.hosts) > 0
 	for _, s := range w.play.Stages {
 		for _, rh := range s.Hosts {
 			w.lived[rh.Name] = w.lived[rh.Name] || !h.undone.hosts[rh.Name]

@@ -64,7 +64,7 @@ type World struct {
 	fails map[[2]string]failures // in the next Apply
 	lived map[string]bool        // hosts that an Apply has been through
 	made  map[string]bool        // hosts that a stage has made, see recipes.Stage.Creates
-	cured bool                   // an Apply has changed something
+	cured bool                   // an Apply has changed something, or had a failure that the test has asked for
 }
 
 // What the probe of "handler NAME" prints; see [World.Prints].
