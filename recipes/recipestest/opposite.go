@@ -9,7 +9,9 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/simulation"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/packages"
+	"github.com/hrun-dev/hrun/tasks/pip"
 	"github.com/hrun-dev/hrun/tasks/postgresql"
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
@@ -19,7 +21,7 @@ import (
 
 func mayHaveOpposite(t tasks.Task) bool {
 	switch byValue(t).(type) {
-	case systemd.Unit, systemd.DropIn, packages.Set, postgresql.Grant:
+	case systemd.Unit, systemd.DropIn, packages.Set, pip.Packages, postgresql.Grant:
 		return true
 	}
 	return false
@@ -41,6 +43,9 @@ func reverts(t, other tasks.Task) bool {
 	case packages.Set:
 		o, is := other.(packages.Set)
 		return is && len(withoutPackages(t.Absent, slices.Concat(o.Names, o.Latest))) < len(t.Absent)
+	case pip.Packages:
+		o, is := other.(pip.Packages)
+		return is && shareVirtualenv(t, o) && slices.ContainsFunc(o.Names, rulesOut(t))
 	case postgresql.Grant:
 		o, is := other.(postgresql.Grant)
 		return is && (t.Exact || t.Absent) && !o.Absent && overlap(t, o) && revokes(t, o.Privileges)
@@ -83,6 +88,8 @@ func outputAfterOpposite(applied, t tasks.Task) string {
 	case packages.Set:
 		output, _ := packagesAfter([]tasks.Task{t, byValue(applied)}, t)
 		return output
+	case pip.Packages:
+		return pipAfter(byValue(applied).(pip.Packages), t)
 	}
 	if reverts(applied, t) {
 		return newHostOutput(t)
@@ -142,6 +149,7 @@ func (w *World) inheritOpposites(e edition) {
 		if s.If == nil {
 			standing = withoutOpposites(standing, s.Task)
 		}
+		standing = withoutRemoved(standing, s.Task)
 	}
 }
 
@@ -163,6 +171,12 @@ func standingAfter(steps []ownedStep) (standing []tasks.Task) {
 		}
 	}
 	return standing
+}
+
+// withoutRemoved leaves out the tasks whose files another may remove. A simulated removal does not see a virtualenv.
+func withoutRemoved(all []tasks.Task, t tasks.Task) []tasks.Task {
+	_, isRemoval := byValue(t).(file.Absent)
+	return slices.DeleteFunc(all, func(other tasks.Task) bool { return isRemoval && mayUndoDirectly(t, other) })
 }
 
 func withoutOpposites(all []tasks.Task, t tasks.Task) []tasks.Task {

@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/simulation"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/pip"
 	"github.com/hrun-dev/hrun/tasks/postgresql"
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
@@ -84,6 +85,10 @@ func mayUndoDirectly(t, earlier tasks.Task) bool {
 		if now, is := byValue(t).(systemd.Unit); is {
 			now.Name = was.Name // one may be an alias of the other, or depend on it
 			return areOpposites(now, was)
+		}
+	case pip.Packages:
+		if now, is := byValue(t).(pip.Packages); is && now.Virtualenv != "" {
+			return shareVirtualenv(now, was) // any package may bring another along
 		}
 	case postgresql.Grant:
 		if now, is := byValue(t).(postgresql.Grant); is {
