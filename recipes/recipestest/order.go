@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/file"
 )
 
 // order finds the tasks that come before what they need.
@@ -101,7 +102,10 @@ func (o *order) follow(play *recipes.Play, run []turn) error {
 
 func (o *order) note(s listedStep, out outcome) error {
 	switch {
-	case out.result == report.Skipped, s.conditional && out.result == report.OK:
+	case out.result == report.Skipped:
+		return nil
+	case s.conditional && out.result == report.OK:
+		o.noteIdleRemoval(s)
 		return nil
 	case s.Step == nil: // the run has added it, and may have delegated it
 		o.unknown = true
@@ -116,6 +120,14 @@ func (o *order) note(s listedStep, out outcome) error {
 		return nil
 	}
 	return m.Changed(s.Step, out.created)
+}
+
+// noteIdleRemoval takes a conditional step without work. If it removes a path, it may only have missed what is there.
+func (o *order) noteIdleRemoval(s listedStep) {
+	removal, isRemoval := byValue(s.Task).(file.Absent)
+	if isRemoval {
+		o.machines[s.Host].Unchanged(&firstrun.Step{Task: removal})
+	}
 }
 
 // stepKey has a step's stage, host, ID and title.

@@ -40,6 +40,10 @@ func content(path string) file.Content     { return file.Content{Path: path, Bod
 func directory(path string) file.Directory { return file.Directory{Path: path} }
 func install(names ...string) packages.Set { return packages.Set{Names: names} }
 
+func timer(name string) systemd.Timer {
+	return systemd.Timer{Name: name, OnCalendar: []string{"daily"}}
+}
+
 func ownedBy(name string) file.Content {
 	return file.Content{Path: "/etc/shop.conf", Owner: name + ":" + name}
 }
@@ -100,6 +104,7 @@ func TestTaskBeforeWhatItNeeds(t *testing.T) {
 		{"/tmp/app.tar", []tasks.Task{archive.Extracted{Source: "/tmp/app.tar", Into: "/opt/app"}, content("/tmp/app.tar")}},
 		{"/srv/key", []tasks.Task{openssl.Certificate{Path: "/srv/cert", Key: "/srv/key", Names: []string{"a"}}, openssl.PrivateKey{Path: "/srv/key"}}},
 		{"/etc/systemd/system/app.service", []tasks.Task{dir, systemd.Running("app"), unit}},
+		{"/etc/systemd/system/app.service", []tasks.Task{timer("app"), unit}},
 	} {
 		want := " needs " + c.needs + ", which only the later " + c.tasks[len(c.tasks)-1].String() + " ("
 		why := applyAlone(t, inOrder(c.tasks...))
@@ -186,6 +191,12 @@ func TestOrdersThatMayWork(t *testing.T) {
 		"home of an account":     inOrder(user.Account{Name: "app"}, content("/home/app/a"), directory("/home/app")),
 		"skeleton":               inOrder(app, file.Line{Path: "/home/app/.bashrc", Line: "a"}, file.Content{Path: "/home/app/.bashrc", IfAbsent: true}),
 		"keys":                   inOrder(app, openssh.AuthorizedKeys{User: "app", Keys: []string{publicKey}}, content("/home/app/.ssh/config"), directory("/home/app/.ssh")),
+		"timer last":             inOrder(unitFile("app.service"), timer("app")),
+		"timer of a package":     inOrder(install("certbot"), timer("certbot"), unitFile("certbot.service")),
+		"standard timer":         inOrder(timer("logrotate"), unitFile("logrotate.service")),
+		"timer of a template":    inOrder(unitFile("app@.service"), timer("app@a"), unitFile("app@a.service")),
+		"timer removed":          inOrder(systemd.Timer{Name: "app", Absent: true}, unitFile("app.service")),
+		"overridden service":     inOrder(content("/usr/lib/systemd/system/app.service"), timer("app"), unitFile("app.service")),
 		"link first":             inOrder(file.Link{Path: "/srv/current", Target: "/srv/app"}, dir),
 		"through a link":         inOrder(dir, file.Link{Path: "/srv/current", Target: "app"}, directory("/srv/current/etc"), content("/srv/app/etc/a"), directory("/srv/app/etc")),
 		"removal first":          inOrder(file.Absent{Path: "/srv/app/old"}, file.Line{Path: "/srv/app/env", Line: "a", Absent: true}, dir),

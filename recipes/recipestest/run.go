@@ -35,6 +35,8 @@ func (w *World) Check() string {
 // creates, or the home of a user that was created without one. It passes if a new system has that, or
 // an earlier package, script or service may have made it. If your hosts have it from the start,
 // pass the "after" sample of the task that creates it, or the user, to [World.Prints].
+// The test also fails if a git.Checkout clones into a directory in which an earlier task has
+// created something; for hosts that have the checkout, pass its sample.
 //
 // A host keeps the releases of a ship.Service for the next run. If it has failed during an
 // upgrade, and has not rolled back, a further Apply or Check fails the test.

@@ -3,6 +3,7 @@
 // It follows a simulated run, and does not know what the real host has. So it reports an account or a path only if
 // a later task creates it, no common system comes with it, and nothing that ran earlier may have made it.
 // The same goes for the home of a user that the run has created without one, and for PostgreSQL's roles.
+// It also finds a checkout into a directory that an earlier task has put something into.
 package firstrun
 
 import (
@@ -15,6 +16,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/text/subpath"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/pip"
 )
 
 // Step is a task of a run.
@@ -34,8 +36,9 @@ type Machine struct {
 	links   map[string]bool           // those of them that may lead elsewhere
 	unknown bool                      // anything may exist by now
 
-	homeless []homelessUser
-	roles    roles
+	homeless  []homelessUser
+	roles     roles
+	occupants occupants
 }
 
 // New returns a machine that has the accounts of a new system, and those given.
@@ -48,7 +51,9 @@ func New(logins ...string) *Machine {
 }
 
 // AssumeAnything notes that from now on, any account, path and role may exist.
-func (m *Machine) AssumeAnything() { m.unknown, m.roles.unknown = true, true }
+func (m *Machine) AssumeAnything() {
+	m.unknown, m.roles.unknown, m.occupants.unknown = true, true, true
+}
 
 // MayHaveAnything reports whether the machine has had a change whose result is not known.
 func (m *Machine) MayHaveAnything() bool { return m.unknown }
@@ -57,6 +62,7 @@ func (m *Machine) MayHaveAnything() bool { return m.unknown }
 func (m *Machine) Assume(task tasks.Task) {
 	d := declare(&Step{Task: task})
 	m.roles.assume(d)
+	m.occupants.assume(d)
 	for _, r := range d.uses() {
 		delete(m.first, r)
 	}
@@ -69,11 +75,12 @@ func (m *Machine) Assume(task tasks.Task) {
 
 // Unchanged notes a step that was in sync, or has failed.
 func (m *Machine) Unchanged(s *Step) {
-	if m.unknown && m.roles.unknown {
+	if m.unknown && m.roles.unknown && m.occupants.unknown {
 		return
 	}
 	d := declare(s)
 	m.roles.note(d, nil)
+	m.occupants.note(d, false)
 	if m.unknown {
 		return
 	}
@@ -85,15 +92,17 @@ func (m *Machine) Unchanged(s *Step) {
 }
 
 // Changed notes a step that has made a change. It returns an error if that has created something too late,
-// or has needed a home that is missing.
+// has needed a home that is missing, or has cloned into an occupied directory.
 func (m *Machine) Changed(s *Step, created bool) error {
 	d := declare(s)
 	made := d.packageDirectories()
 	if created {
 		made = append(made, d.alters()...)
 	}
-	err := cmp.Or(m.findEarlyUse(d, made), m.findMissingHome(d), m.roles.findEarlyUse(d, created))
+	err := cmp.Or(m.findEarlyUse(d, made), m.findMissingHome(d), m.roles.findEarlyUse(d, created), m.occupants.findObstacle(s, created))
 	m.roles.note(d, s)
+	_, isPip := s.Task.(pip.Packages) // its sample has the virtualenv already
+	m.occupants.note(d, created || isPip)
 	if !m.unknown {
 		if created {
 			m.noteHomeless(s)
@@ -133,6 +142,9 @@ func (m *Machine) alter(d declaration) {
 	m.forgetHomeless(d)
 	for _, name := range d.files {
 		m.unknown = m.unknown || isWithin(path.Dir(name), m.links)
+		if path.Ext(name) == ".service" { // systemd has several directories, so a later file may only override this one
+			m.use(effect.Path.Of(path.Join(unitDirectory, path.Base(name))), nil)
+		}
 		switch {
 		case d.altersAccounts():
 			m.filled[name+"/bin"] = true // some systems have that in /etc/skel
