@@ -16,7 +16,11 @@ const stamp = ".hrun-archive"
 // access.
 func (x Extracted) extract(digest string) sh.Script {
 	f, _ := formatOf(x.Source)
-	return atomicwrite.Directory(x.Into, x.keep(),
+	replace := atomicwrite.Directory
+	if len(x.Keep) > 0 {
+		replace = atomicwrite.DirectoryWithData
+	}
+	return replace(x.Into, x.keep(),
 		sh.Subshell(x.movable()),
 		`case $(sha256sum <`+sh.Word(x.Source)+`) in `+sh.Script(digest)+`*) ;; *) echo 'the archive has just changed' >&2; exit 1 ;; esac`,
 		sh.Subshell(x.inspect()),
@@ -64,6 +68,9 @@ const listed = `s,\\,/,g; s/^ *[0-9]\{1,\}  *[0-9-]\{8,\}  *[0-9:]\{5,\}  *//`
 // macOS metadata, and directories without a trailing slash.
 func (x Extracted) preview() sh.Script {
 	look := x.movable() + "\n" + x.inspect()
+	if len(x.Keep) > 0 {
+		look = sh.Subshell(atomicwrite.NothingStranded(x.Into)) + " || exit\n" + look
+	}
 	if x.Strip == 0 {
 		return look
 	}
@@ -173,16 +180,15 @@ func (x Extracted) keep() sh.Script {
 	if len(x.Keep) == 0 {
 		return ""
 	}
-	return sh.Subshell(lines + `trap '' HUP INT TERM
-w=$PWD kept=
+	return sh.Subshell(lines + `w=$PWD kept=
 ` + x.each(`[ -e "./$n~/$k" ] || [ -L "./$n~/$k" ] || continue
 	b=$(dirname "/$k")
 	(
 		cd -P "./$n~$b" && [ "$(pwd -P)/" = "$(cd -P "$w" && pwd -P)/$n~${b%/}/" ] || { printf 'a link leads to %s\n' "$k" >&2; exit 1; }
 		mv "./${k##*/}" "$w/$n/$k"
 	) || {
-		for k in $kept; do mv "./$n/$k" "./$n~/$k"; done
-		exit 1
+		for k in $kept; do mv "./$n/$k" "./$n~/$k" || exit 1; done
+		exit `+atomicwrite.MovedBack+`
 	}
 	kept="$kept
 $k"`))

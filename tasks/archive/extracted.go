@@ -53,6 +53,7 @@ type Extracted struct {
 	// Keep lists paths relative to Into that are managed separately, such as
 	// configuration or data. They are not compared, and are moved to the new
 	// directory. Their parents keep their owner and mode, unless the archive has them.
+	// After a crash during the move, the task fails and says where they are.
 	Keep []string
 
 	Force bool // replace the directory even if that deletes files not from the archive

@@ -106,8 +106,9 @@ func listed(p string) sh.Script {
 // must not contain single quotes.
 func Trapped(command sh.Script) sh.Script {
 	return `trap '` + command + `' EXIT
-trap 'exit 129' HUP
-trap 'exit 130' INT
-trap 'exit 143' TERM
-`
+` + exitOnSignals + "\n"
 }
+
+const exitOnSignals = `trap 'exit 129' HUP
+trap 'exit 130' INT
+trap 'exit 143' TERM`
