@@ -18,8 +18,7 @@ import (
 // metadata; it neither starts pip nor asks an index. A package also counts as missing if
 // one of its dependencies is, except those that only apply to some platforms.
 //
-// A package whose installation was interrupted is installed again. The task can tell that in a
-// virtual environment, in ~/.local and, on Linux, in /usr/local.
+// If the task is interrupted, the next run repairs what pip has left half done.
 type Packages struct {
 	// Names lists requirements to install, such as "flask", "flask==3.0.3" or
 	// "celery[redis]>=5,<6". Paths, URLs and environment markers are not supported.
@@ -93,7 +92,8 @@ func (p Packages) python() string {
 // Probe prints the installed packages and what they need, or nothing if the interpreter does
 // not exist.
 func (p Packages) Probe() sh.Script {
-	return "cd / && if " + sh.Cmd("command", "-v", p.python()) + " >/dev/null; then " + sh.Cmd(p.python(), "-B", "-c", pyreq.List) + "; fi"
+	return "cd / && if " + sh.Cmd("command", "-v", p.python()) + " >/dev/null; then " +
+		sh.Cmd(p.python(), "-B", "-c", pyreq.List) + " && " + p.probeInterruption() + "; fi"
 }
 
 // Plan creates the virtual environment, removes packages and installs packages, as needed.
@@ -102,38 +102,31 @@ func (p Packages) Plan(got string) (c tasks.Change, err error) {
 	if err := p.Validate(); err != nil {
 		return c, err
 	}
-	installed := pyreq.Read(got)
-	isPipBroken := p.Virtualenv != "" && installed["pip"] != nil && installed["pip"].Unfinished
-	if isPipBroken {
-		delete(installed, "pip")
-	}
+	installed, left := pyreq.Read(got), readInterruption(got)
+	needsInstall := p.planRepair(&c, installed, left)
 	for _, name := range p.Absent {
 		r, _ := pyreq.Parse(name)
-		args := []string{"uninstall", "--yes", name}
-		if slices.Contains(p.Options, "--break-system-packages") {
-			args = append(args, "--break-system-packages")
-		}
-		c.Differ(r.Name, installed.State(r), "absent", p.pip(args...))
+		c.Differ(r.Name, installed.State(r), "absent", p.marked(p.uninstall(name)))
 	}
-	completeOthers := p.planUnfinished(&c, installed)
 	var was, want []string
 	for _, text := range p.Names {
 		r, _ := pyreq.Parse(text)
-		if unmet, lacks := installed.Unmet(r); lacks && (!installed.Has(r) || !slices.Contains(p.Options, "--no-deps")) {
+		unmet, lacks := installed.Unmet(r)
+		switch {
+		case lacks && (!installed.Has(r) || !slices.Contains(p.Options, "--no-deps")):
 			was, want = append(was, unmet.Name+" "+installed.State(unmet)), append(want, text+" satisfied")
+		case slices.Contains(needsInstall, text):
+			was, want = append(was, r.Name+" incomplete"), append(want, text+" satisfied")
 		}
 	}
-	c.Differ("packages", strings.Join(was, "\n"), strings.Join(want, "\n"), completeOthers+p.install(p.Names...))
+	c.Differ("packages", strings.Join(was, "\n"), strings.Join(want, "\n"), p.marked(p.install(p.Names...)))
+	lacksPip := installed["pip"] == nil || left.isPipBroken()
 	switch {
-	case c.Empty() || installed["pip"] != nil:
+	case c.Empty() || !lacksPip:
 	case p.Virtualenv == "":
 		return c, fmt.Errorf("%s has no pip: install it first, on Debian with the package python3-pip", p.python())
-	default: // this also completes an environment whose creation was interrupted
-		create := sh.Cmd(cmp.Or(p.Python, "python3"), "-m", "venv", p.Virtualenv) + " >&2"
-		if isPipBroken {
-			create = p.removePip() + " && " + create
-		}
-		c.Steps = slices.Insert(c.Steps, 0, tasks.Step{Op: tasks.Create, Field: "virtualenv", Was: "absent", Want: "present", Do: create})
+	default:
+		c.Steps = slices.Insert(c.Steps, 0, tasks.Step{Op: tasks.Create, Field: "virtualenv", Was: "absent", Want: "present", Do: p.create(left)})
 	}
 	return c, nil
 }
@@ -144,6 +137,14 @@ func (p Packages) pip(args ...string) sh.Script {
 
 func (p Packages) install(args ...string) sh.Script {
 	return p.pip(slices.Concat([]string{"install"}, p.Options, args)...)
+}
+
+func (p Packages) uninstall(name string) sh.Script {
+	args := []string{"uninstall", "--yes", name}
+	if slices.Contains(p.Options, "--break-system-packages") {
+		args = append(args, "--break-system-packages")
+	}
+	return p.pip(args...)
 }
 
 // Sample simulates a host with nothing but pip.

@@ -5,6 +5,7 @@ package pip
 import (
 	"archive/zip"
 	"bytes"
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -18,10 +19,11 @@ func wheel(t *testing.T, dir, name, version, more string) {
 	var content bytes.Buffer
 	w := zip.NewWriter(&content)
 	if w.AddFS(fstest.MapFS{
-		info + "METADATA": {Data: []byte("Metadata-Version: 2.1\nName: " + name + "\nVersion: " + version + "\n" + more)},
-		info + "WHEEL":    {Data: []byte("Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n")},
-		info + "RECORD":   {Data: []byte(info + "METADATA,,\n" + info + "WHEEL,,\n" + info + "RECORD,,\n" + name + ".py,,\n")},
-		name + ".py":      {},
+		info + "METADATA":         {Data: []byte("Metadata-Version: 2.1\nName: " + name + "\nVersion: " + version + "\n" + more)},
+		info + "WHEEL":            {Data: []byte("Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n")},
+		info + "RECORD":           {Data: []byte(info + "METADATA,,\n" + info + "WHEEL,,\n" + info + "entry_points.txt,,\n" + info + "RECORD,,\n" + name + ".py,,\n")},
+		info + "entry_points.txt": {Data: []byte("[console_scripts]\n" + name + " = " + name + ":main\n")},
+		name + ".py":              {},
 	}) != nil || w.Close() != nil {
 		t.Fatal("cannot build a wheel")
 	}
@@ -55,37 +57,59 @@ func TestSoakRealPip(t *testing.T) {
 	}
 }
 
-// Each script leaves what a killed pip does.
-func TestSoakInterruptedInstallation(t *testing.T) {
+// killPip is a module that kills pip once it is about to open, rename or remove a file whose name has some text.
+const killPip = `import os, signal, sys
+def hook(event, args):
+    if event in ("open", "os.rename", "os.remove") and os.environ["KILL_AT"] in event + " " + str(args[0]):
+        os.kill(os.getpid(), signal.SIGKILL)
+if os.environ.get("KILL_AT"):
+    sys.addaudithook(hook)
+`
+
+func TestSoakInterruptedPip(t *testing.T) {
 	h := taskstest.NewHost(t, "dash", nil)
 	wheel(t, h.Root, "app", "1.0", "Requires-Dist: lib; python_version >= '3'\n")
 	wheel(t, h.Root, "lib", "1.0", "")
-	p := Packages{
-		Names: []string{"app"}, Python: "/usr/bin/python3",
-		Virtualenv: h.Root + "/venv", Options: []string{"--no-index", "--no-cache-dir", "--find-links", h.Root},
-	}
-	site := "set +f; cd " + sh.Word(p.Virtualenv) + "/lib/*/site-packages && "
-	for _, interrupt := range []sh.Script{
-		"",
-		"rm app-*/INSTALLER app.py",
-		"rm lib-*/INSTALLER lib.py",
-		"rm -r app* lib-*/INSTALLER lib.py",
-		"rm app.py && mv app-1.0.dist-info '~pp-1.0.dist-info'",
-		"rm -r app* pip-*/INSTALLER pip/_vendor",
-	} {
-		if interrupt != "" {
-			if err := h.Run(site + interrupt).Err(); err != nil {
-				t.Fatal(err)
-			}
+	wheel(t, h.Root, "lib", "2.0", "")
+	taskstest.Files(map[string]string{"/hook/sitecustomize.py": killPip})(t, h.Root)
+	env := append(h.Shell.Env, "PYTHONPATH="+h.Root+"/hook")
+	task := func(text string) Packages {
+		p := Packages{Python: "/usr/bin/python3", Virtualenv: h.Root + "/venv", Options: []string{"--no-index", "--no-cache-dir", "--find-links", h.Root}}
+		if name, isAbsent := strings.CutPrefix(text, "-"); isAbsent {
+			p.Absent = strings.Fields(name)
+		} else {
+			p.Names = []string{text}
 		}
+		return p
+	}
+	site := "set +f; cd " + sh.Word(h.Root) + "/venv/lib/*/site-packages && "
+	for _, c := range []struct{ killed, at, then, want string }{
+		{"lib==1.0", "venv/bin/activate", "lib==1.0", "lib-1.0.dist-info/INSTALLER lib.py"},
+		{"-lib", "site-packages/lib.py", "lib==1.0", "lib-1.0.dist-info/INSTALLER lib.py"},
+		{"-lib", "site-packages/lib.py", "-lib", ""},
+		{"app", "lib-2.0.dist-info/RECORD", "app", "app-1.0.dist-info/INSTALLER app.py lib-2.0.dist-info/INSTALLER lib.py"},
+		{"lib==1.0", "lib-1.0.dist-info/WHEEL", "lib==2.0", "app-1.0.dist-info/INSTALLER app.py lib-2.0.dist-info/INSTALLER lib.py"},
+		{"lib==1.0", "site-packages/__pycache__/lib", "app", "app-1.0.dist-info/INSTALLER app.py lib-2.0.dist-info/INSTALLER lib.py"},
+		{"lib==1.0", "site-packages/__pycache__/lib", "-app lib", ""},
+	} {
+		h.Shell.Env = append(slices.Clip(env), "KILL_AT="+c.at)
+		if _, r := h.Apply(task(c.killed)); r.Status != 137 {
+			t.Fatalf("%+v: not killed: %+v", c, r)
+		}
+		h.Shell.Env = env
+		p := task(c.then)
 		if _, r := h.Apply(p); r.Err() != nil {
-			t.Fatalf("after %q: %v", interrupt, r.Err())
+			t.Fatalf("%+v: %v", c, r.Err())
 		}
 		if left, err := h.Plan(p); err != nil || !left.Empty() {
-			t.Errorf("after %q, it still differs: %s%v", interrupt, taskstest.Differences(left), err)
+			t.Errorf("%+v still differs: %s%v", c, taskstest.Differences(left), err)
 		}
-		if err := h.Run("cd / && " + sh.Cmd(p.python(), "-c", "import app, lib")).Err(); err != nil {
-			t.Errorf("after %q: %v", interrupt, err)
+		if h.Run(site+"test -e ../../../bin/activate && ! test -e "+p.marker()).Err() != nil {
+			t.Errorf("%+v leaves the marker, or half an environment", c)
+		}
+		got := h.Run(site + "ls -d [al]*.py [al]*-info/INSTALLER").Stdout
+		if strings.Join(strings.Fields(got), " ") != c.want {
+			t.Errorf("%+v leaves %q", c, got)
 		}
 	}
 }

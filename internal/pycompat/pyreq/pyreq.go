@@ -71,12 +71,8 @@ func (r Requirement) Example() string {
 // its path, and "needs REQUIREMENT" for each of that one's dependencies. Importing
 // importlib.metadata would take several times as long.
 //
-// pip writes the file INSTALLER last, so a package without it gets the line "unfinished", except where
-// the system's own packages lie. A name with a tilde is what pip has set aside for an upgrade.
+// A name with a tilde is what pip has set aside for an upgrade or a removal.
 const List = `import os, sys
-def is_for_pip(top):
-    in_venv = sys.prefix != getattr(sys, "base_prefix", sys.prefix) and top.startswith(sys.prefix + "/")
-    return in_venv or "/.local/lib/" in top or sys.platform.startswith("linux") and top.startswith("/usr/local/lib")
 def lines(path):
     try:
         with open(path, "rb") as f:
@@ -108,8 +104,6 @@ for top in sys.path:
                 needs.append(line + extra)
         if "Name" in fields and "Version" in fields:
             print("\nneeds ".join(["has %(Name)s %(Version)s" % fields] + needs))
-            if name.endswith(".dist-info") and is_for_pip(top) and not os.path.exists(at + "/INSTALLER"):
-                print("unfinished")
 `
 
 // Installed has the packages of an environment, by their normalized names.
@@ -117,9 +111,8 @@ type Installed map[string]*Package
 
 // Package is an installed package.
 type Package struct {
-	Version    string
-	Unfinished bool // its installation was interrupted, although pip takes it for complete
-	needs      []string
+	Version string
+	needs   []string
 }
 
 // Read returns the packages that [List] has printed. It ignores other lines. Of two
@@ -136,8 +129,6 @@ func Read(listing string) Installed {
 			}
 		case "needs":
 			last.needs = append(last.needs, rest)
-		case "unfinished":
-			last.Unfinished = true
 		}
 	}
 	return all
