@@ -24,23 +24,27 @@ func (u User) validateAbsent() error {
 }
 
 // probeAbsent prints "user" and an entry of passwd(5), "absent" or "foreign",
-// whether there are tools, and whether the user has processes.
+// whether there are tools, and whether the user has processes or has left a home.
 func (u User) probeAbsent(in input) sh.Script {
-	var home sh.Script
+	var home, remains sh.Script
 	if u.RemoveHome {
 		home = safelink.CheckFound(`"${home%/*}"`)
+		remains = u.markers().lookRemains()
 	}
 	return sh.Lines(sh.Group(lookUser(in, u.Name)), tools, `if [ -n "$found" ]; then
 `+home+lookBusy(u.etc)+`
-fi`)
+fi`, remains)
 }
 
 // planAbsent removes an existing user, unless the UID is 0.
 func (u User) planAbsent(got string) (c tasks.Change, err error) {
 	head, rest, _ := strings.Cut(got, "\n")
 	now, err := parseEntry(u.Name, head)
-	if err != nil || !now.there {
+	if err != nil {
 		return c, err
+	}
+	if !now.there {
+		return u.markers().planRemains(got)
 	}
 	if now.uid == "0" {
 		return c, fmt.Errorf("refusing to remove user %s, which has user id 0", u.Name)
@@ -53,6 +57,6 @@ func (u User) planAbsent(got string) (c tasks.Change, err error) {
 	if u.RemoveHome {
 		was, remove = "present, home "+now.home, sh.Cmd("userdel", "-r", u.Name)
 	}
-	c.Differ("user", was, "absent", remove)
+	c.Differ("user", was, "absent", u.markers().remove(remove, u.RemoveHome))
 	return needing(tools == "tools", c)
 }

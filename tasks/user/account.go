@@ -16,6 +16,7 @@ import (
 
 // Account manages a user as Ansible's user module does. Choose it over [User] to move a home directory, generate
 // a key or clear a property, or for a user of a directory service. A zero field leaves that property alone.
+// It finishes interrupted work on the home directory as [User] does.
 type Account struct {
 	Name   string
 	UID    int
@@ -92,13 +93,74 @@ func (a Account) Validate() error { return a.task().Invalid }
 func (a Account) String() string { return a.task().String() }
 
 // Probe prints the user's entries, but never the hash.
-func (a Account) Probe() sh.Script { return a.task().Probe() }
+func (a Account) Probe() sh.Script {
+	if a.Validate() != nil {
+		return ""
+	}
+	return sh.Lines(sh.Subshell(a.task().Probe()), a.lookMore())
+}
+
+func (a Account) markers() markers { return markers{user: a.Name} }
+
+// lookMore prints what the module's task does not know: unfinished work, and where a new home goes.
+func (a Account) lookMore() sh.Script {
+	switch {
+	case a.Absent && a.RemoveHome:
+		return a.markers().lookRemains()
+	case a.Absent:
+		return ""
+	}
+	owners := a.markers().lookOwners(a.UID != 0, a.Group != "")
+	if a.NoHome || a.Home != "" {
+		return owners
+	}
+	return sh.Lines(owners, sh.Group(lookBase("")))
+}
 
 // Plan returns an error if a group is missing, or if the UID is taken.
-func (a Account) Plan(got string) (tasks.Change, error) { return a.task().Plan(got) }
+func (a Account) Plan(got string) (tasks.Change, error) {
+	c, err := a.task().Plan(got)
+	_, left := remainder(got)
+	switch {
+	case err != nil:
+	case a.Absent && !c.Empty():
+		c.Steps[0].Do = a.markers().remove(c.Steps[0].Do, a.RemoveHome)
+	case a.Absent && left != "":
+		return a.markers().planRemains(got)
+	case !c.Empty() && c.Steps[0].Field == "user":
+		c.Steps[0].Do, err = a.add(got, c.Steps[0].Do)
+	default:
+		a.markers().planOwners(&c, got)
+	}
+	return c, err
+}
+
+// add returns the script that creates the user, given that of the module's task.
+func (a Account) add(got string, add sh.Script) (sh.Script, error) {
+	if !a.NoHome {
+		a.NoHome, a.KeyType = true, ""
+		homeless, err := a.task().Plan(got)
+		if err != nil {
+			return "", err
+		}
+		add = addWithHome("", a.Name, or(printed(got, "target"), defaultHome(a.Name, got)), add, homeless.Steps[0].Do)
+	}
+	return sh.Lines(a.markers().forget(), sh.Group(add)), nil
+}
 
 // Effects implements [tasks.Declarer].
-func (a Account) Effects(got string) tasks.Effects { return a.task().Effects(got) }
+func (a Account) Effects(got string) tasks.Effects {
+	e := a.task().Effects(got)
+	_, home := remainder(got)
+	entry := strings.Split(printed(got, "user"), ":")
+	if isRenumbering(got) && len(entry) == 7 {
+		home = entry[5]
+	}
+	if home != "" {
+		e.Alters = append(e.Alters, tasks.Tree.Of(home)...)
+	}
+	return e
+}
 
 // Sample simulates a host that has the groups but not the user.
 func (a Account) Sample() (before, after string) { return a.task().Sample() }

@@ -62,7 +62,8 @@ func (u User) Effects(got string) tasks.Effects {
 	if !now.there && !u.Absent {
 		e = effect.With(e, effect.Preempted)
 	}
-	home := cmp.Or(u.Home, now.home, "/home/"+u.Name)
+	_, left := remainder(got)
+	home := cmp.Or(u.Home, now.home, left, defaultHome(u.Name, got))
 	if u.CreateHome && now.there {
 		e.Reads = append(e.Reads, tasks.Path.Of(home)...)
 	}
@@ -75,7 +76,7 @@ func (u User) Effects(got string) tasks.Effects {
 // touchesHome reports whether the task may change the files in the home directory.
 func (u User) touchesHome(got string, now account) bool {
 	switch {
-	case u.RemoveHome:
+	case u.RemoveHome, isRenumbering(got):
 		return true
 	case now.there && u.UID != 0 && now.uid != strconv.FormatInt(u.UID, 10):
 		return true

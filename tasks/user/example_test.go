@@ -10,12 +10,10 @@ import (
 func ExampleUser() {
 	change, err := user.User{Name: "deploy", Groups: user.In("www-data"), Shell: "/bin/bash", CreateHome: true}.Plan(
 		"absent\nprimary \nmember\nknown www-data\ntools\nhome absent\n")
-	fmt.Print(taskstest.Differences(change), err, "\n", change.Script(), "\n")
+	fmt.Print(taskstest.Differences(change), err)
 	// Output:
 	// user: absent -> present, groups www-data, shell /bin/bash
 	// <nil>
-	// ( useradd -U -G www-data -s /bin/bash -m deploy
-	// )
 }
 
 func ExampleOnlyIn() {

@@ -28,7 +28,7 @@ fi`
 // of the desired groups exist, and whether the tools are installed. If needed,
 // it adds the shadow(5) state, with a digest in place of the password, and
 // whether the home directory exists. For an existing user it starts no process
-// unless Password is set.
+// unless Password is set, or a change of the UID or the group is unfinished.
 func (u User) Probe() sh.Script { return u.look(whole(u.etc)) }
 
 func (u User) look(in input) sh.Script {
@@ -42,6 +42,7 @@ func (u User) look(in input) sh.Script {
 		u.lookShadow(),
 		u.lookHome(),
 		lookTaken(in, "passwd", u.Name, u.UID),
+		u.markers().lookOwners(u.UID != 0, u.Group != ""),
 		u.lookProcesses(),
 	)
 }
@@ -51,7 +52,7 @@ func (u User) look(in input) sh.Script {
 func (u User) lookProcesses() sh.Script {
 	var other []string
 	if u.UID != 0 {
-		other = append(other, `[ "$uid" != `+strconv.FormatInt(u.UID, 10)+` ]`)
+		other = append(other, `[ "$uid" != `+strconv.FormatInt(u.UID, 10)+` ]`, `[ -n "$former_uid" ]`)
 	}
 	if u.Home != "" {
 		other = append(other, `[ "$home" != `+string(sh.Word(u.Home))+` ]`)
@@ -114,7 +115,10 @@ func (u User) lookHome() sh.Script {
 	if !u.CreateHome {
 		return ""
 	}
-	home := sh.Script(`p=${home:-` + sh.Word("/home/"+u.Name) + `}`)
+	home := `if [ -z "$home" ]; then
+` + lookBase(u.etc) + `
+fi
+p=${home:-$base/` + sh.Word(u.Name) + `}`
 	if u.Home != "" {
 		home = "p=" + sh.Word(u.Home)
 	}
@@ -188,6 +192,7 @@ func parse(name, got string) (a account, err error) {
 			a.taken = value
 		case word == "busy":
 			a.busy = true
+		case word == "former" || word == "base": // read by [printed]
 		default:
 			return a, fmt.Errorf("user %s: probe printed %q", name, line)
 		}

@@ -17,6 +17,10 @@ import (
 //
 // The UID and home directory cannot change while the user has running
 // processes: Plan returns a [BusyError].
+//
+// The next run finishes interrupted work on the home directory. To finish a
+// change of UID or Group, it briefly gives the user the old one again, so the
+// old UID must still be free, and the old group must exist.
 type User struct {
 	Name string
 	UID  int64 // 0 means any; changing it updates only the files in the home directory
@@ -55,7 +59,9 @@ type User struct {
 	Absent bool
 
 	// RemoveHome also removes the home directory and mail spool. It has no
-	// effect if the user is already gone.
+	// effect if the user is already gone, unless this task removed the user and
+	// failed to remove the home. The next run then tries again, or fails if that
+	// is not safe, as for a directory that the user did not own.
 	RemoveHome bool
 
 	etc string // empty means /etc
@@ -122,6 +128,8 @@ func (u User) Validate() error {
 
 // String returns "user NAME".
 func (u User) String() string { return "user " + u.Name }
+
+func (u User) markers() markers { return markers{u.Name, u.etc} }
 
 // Secrets returns the hash of the password.
 func (u User) Secrets() []sh.Secret { return []sh.Secret{u.Password} }

@@ -64,7 +64,35 @@ fi
 	if [ "$id" = 1234 ] && [ "$name" != deploy ]; then printf 'taken %s\n' "$name"; break; fi
 done </etc/passwd || exit
 } &&
-if [ -n "$found" ] && { [ "$uid" != 1234 ] || [ "$home" != '/home/it'\''s $x' ]; }; then
+{ former_uid=
+if [ -e "${hrun_state:-/var/lib/hrun}"/user-1/deploy.uid ]; then former_uid=$(
+uid= gid= home=
+while IFS=: read -r name _ id group _ dir _ || [ -n "$name" ]; do
+	if [ "$name" = deploy ]; then uid=$id gid=$group home=$dir; break; fi
+done </etc/passwd || exit
+former=
+while read -r id dir; do
+	if [ "$dir" = "$home" ] && [ "$id" != "$uid" ]; then former="$former $id"; fi
+done <"${hrun_state:-/var/lib/hrun}"/user-1/deploy.uid || exit
+[ -z "$former" ] || echo "former uid $uid$former"
+) || exit; fi
+[ -z "$former_uid" ] || echo "$former_uid"
+} &&
+{ former_group=
+if [ -e "${hrun_state:-/var/lib/hrun}"/user-1/deploy.group ]; then former_group=$(
+uid= gid= home=
+while IFS=: read -r name _ id group _ dir _ || [ -n "$name" ]; do
+	if [ "$name" = deploy ]; then uid=$id gid=$group home=$dir; break; fi
+done </etc/passwd || exit
+former=
+while read -r id dir; do
+	if [ "$dir" = "$home" ] && [ "$id" != "$gid" ]; then former="$former $id"; fi
+done <"${hrun_state:-/var/lib/hrun}"/user-1/deploy.group || exit
+[ -z "$former" ] || echo "former group $gid$former"
+) || exit; fi
+[ -z "$former_group" ] || echo "$former_group"
+} &&
+if [ -n "$found" ] && { [ "$uid" != 1234 ] || [ -n "$former_uid" ] || [ "$home" != '/home/it'\''s $x' ]; }; then
 r=$(stat -L -c %d:%i /) || exit
 for s in $(grep -sl "^Uid:.*[[:space:]]$uid[[:space:]]" /proc/[0-9]*/status); do
 	if [ "$(stat -L -c %d:%i "${s%status}root" 2>/dev/null)" = "$r" ]; then echo busy; break; fi

@@ -1,0 +1,76 @@
+//go:build lab
+
+package user_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/recipestest/containertest"
+	"github.com/hrun-dev/hrun/recipes/vm"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
+	"github.com/hrun-dev/hrun/tasks/user"
+)
+
+type site struct{ task tasks.Task }
+
+func (s site) Build(p *recipes.Play) error { return p.On("box", s) }
+
+func (s site) On(h *recipes.Host) error {
+	h.Do(s.task)
+	return nil
+}
+
+type box struct{ *containertest.Containers }
+
+// resumes fails twice for a mount in the home, and then finishes without it.
+func (b box) resumes(t *testing.T, task tasks.Task) {
+	t.Helper()
+	b.Sh("box", "mkdir -p /home/ann/sub && mount --bind -o ro /home/ann/sub /home/ann/sub")
+	for range 2 {
+		_, err := b.Try(site{task})
+		if err == nil {
+			t.Errorf("%+v has succeeded", task)
+		}
+		t.Log(err)
+	}
+	b.Sh("box", "umount /home/ann/sub")
+	if b.Apply(site{task}) != 1 || b.Apply(site{task}) != 0 {
+		t.Errorf("%+v does not finish in one run", task)
+	}
+}
+
+func (b box) want(t *testing.T, script sh.Script, want string) {
+	t.Helper()
+	got := strings.TrimSpace(b.Sh("box", script))
+	if got != want {
+		t.Errorf("%s prints %q, want %q", script, got, want)
+	}
+}
+
+func TestLabUnfinishedWork(t *testing.T) {
+	b := box{containertest.Start(t, "box", vm.Parameters{})}
+	b.Sh("box", `cd /etc/skel && mkdir -m 700 sub && touch sub/file && chmod 664 sub/file &&
+ln -s /etc/skel/sub inner && ln -s /nowhere outer && chmod g+s /home && useradd -m model`)
+	const list = ` && find . -printf '%p %y %m %l\n' | sed s/model/ann/ | sort`
+	for _, steps := range [][4]tasks.Task{
+		{
+			user.User{Name: "ann", CreateHome: true}, user.User{Name: "ann", UID: 3001},
+			user.User{Name: "ann", Group: "users"}, user.User{Name: "ann", Absent: true, RemoveHome: true},
+		},
+		{
+			user.Account{Name: "ann"}, user.Account{Name: "ann", UID: 3001},
+			user.Account{Name: "ann", Group: "users"}, user.Account{Name: "ann", Absent: true, RemoveHome: true},
+		},
+	} {
+		b.Apply(site{steps[0]})
+		b.want(t, "cd /home/ann"+list, strings.TrimSpace(b.Sh("box", "cd /home/model"+list)))
+		b.resumes(t, steps[1])
+		b.resumes(t, steps[2])
+		b.want(t, `find /home/ann -printf '%U:%g\n' | sort -u`, "3001:users")
+		b.resumes(t, steps[3])
+		b.want(t, "groupdel ann; ls -A /home | grep -e ann -e hrun; ls -A /var/lib/hrun/user-1", "")
+	}
+}
