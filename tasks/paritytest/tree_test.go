@@ -27,6 +27,7 @@ var uncompared = map[string]string{
 	"/srv/checkout/.git":                   "is git's own",
 	"/repo":                                "is where packages come from",
 	"/run/mount":                           "is left by the mount(8) that hides what Ansible needs for itself",
+	"/var/lib/hrun":                        "is where hrun keeps the markers of unfinished work",
 	"/var/log":                             "has times",
 	"/var/cache/apt":                       "is made from the lists",
 	"/var/lib/apt/lists":                   "is copied from /repo, times included",
