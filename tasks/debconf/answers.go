@@ -26,7 +26,8 @@ type Answers struct {
 	Answers []Answer
 
 	// Reconfigure runs dpkg-reconfigure after a change of the answers, if the
-	// package is installed.
+	// package is installed. If that fails or is interrupted, a marker on the
+	// host makes the next run repeat it, after dpkg --configure -a.
 	Reconfigure bool
 }
 
@@ -71,7 +72,8 @@ func (a Answers) Secrets() []sh.Secret {
 // locks are the files that debconf locks. It fails instead of waiting for them.
 var locks = []string{database + "config.dat", database + "passwords.dat", database + "templates.dat"}
 
-// Plan returns one step for all answers that differ.
+// Plan returns one step for all answers that differ, or else for an unfinished
+// dpkg-reconfigure.
 func (a Answers) Plan(got string) (c tasks.Change, err error) {
 	k, err := parse(got)
 	if err != nil {
@@ -86,16 +88,19 @@ func (a Answers) Plan(got string) (c tasks.Change, err error) {
 			want = append(want, answer.Question+": "+answer.show(answer.known()))
 		}
 	}
+	await := sh.Group(packages.Await(locks, 0))
+	resumes := a.Reconfigure && k.unfinished && (k.installed || k.inTriggers)
 	if lines == "" {
+		if resumes {
+			c.Differ("dpkg-reconfigure", "unfinished", "finished", sh.Lines(await, a.reconfigure(k)))
+		}
 		return c, nil
 	}
-	do := []sh.Script{
-		sh.Group(packages.Await(locks, 0)),
-		sh.Feed([]byte(lines), "debconf-set-selections >&2"),
-	}
+	store := sh.Feed([]byte(lines), "debconf-set-selections >&2")
+	do := []sh.Script{await, store}
 	switch {
-	case k.installed && a.Reconfigure:
-		do = append(do, sh.Cmd("env", "DEBIAN_FRONTEND=noninteractive", "dpkg-reconfigure", a.Package)+" >&2")
+	case k.installed && a.Reconfigure, resumes:
+		do = []sh.Script{await, a.mark(), store, a.reconfigure(k)}
 	case k.installed:
 		want = append(want, fmt.Sprintf("(%s is installed, and keeps what it was configured with until dpkg-reconfigure %s)", a.Package, a.Package))
 	}

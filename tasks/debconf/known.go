@@ -24,7 +24,7 @@ FNR == 1 { show() }
 END { show() }' $files </dev/null`
 
 // Probe prints the package's state and the current answers, with digests in
-// place of secrets.
+// place of secrets. With Reconfigure, it also says whether that is unfinished.
 func (a Answers) Probe() sh.Script {
 	var open, secret []string
 	for _, answer := range a.Answers {
@@ -40,6 +40,9 @@ files=
 for file in ` + database + `config.dat ` + database + `passwords.dat; do
 	if [ -e "$file" ]; then files="$files $file"; fi
 done`
+	if a.Reconfigure {
+		s += "\n[ ! -e " + a.marker() + " ] || echo " + unfinished
+	}
 	if len(open) > 0 {
 		s += "\nexport asked=" + sh.Word(strings.Join(open, "\n")) + "\n" + records + " || exit"
 	}
@@ -55,8 +58,10 @@ fi`
 
 // known is the parsed probe output.
 type known struct {
-	installed bool
-	answers   map[string]string // by question, what [Answer.known] compares
+	installed  bool
+	inTriggers bool              // installed, but for the processing of triggers
+	unfinished bool              // the marker exists
+	answers    map[string]string // by question, what [Answer.known] compares
 }
 
 func parse(got string) (known, error) {
@@ -66,8 +71,10 @@ func parse(got string) (known, error) {
 		state, isState := strings.CutPrefix(line, "package ")
 		question, answer, isAnswer := strings.Cut(line, "|")
 		switch {
+		case line == unfinished:
+			k.unfinished = true
 		case isState && !isAnswer:
-			k.installed = state == "installed"
+			k.installed, k.inTriggers = state == "installed", strings.HasPrefix(state, "triggers-")
 		case isAnswer && strings.Contains(answer, "|"):
 			k.answers[question] = answer
 		default:
