@@ -56,11 +56,12 @@ printf '%s\n' "$policy" | awk '/^[^ ]/ { name = substr($1, 1, length($1) - 1) } 
 
 // transaction makes all changes at once.
 func (a apt) transaction(s Set, c changes) sh.Script {
-	do := []sh.Script{sh.Group(installer.Await(aptLocks, "", s.LockTimeout)), sh.Group(repair)}
+	subjects := unversioned(slices.Concat(c.install, c.upgrade, c.remove))
+	do := []sh.Script{sh.Group(installer.Await(aptLocks, "", s.LockTimeout)), markedRepair(subjects)}
 	if len(c.install)+len(c.upgrade) > 0 {
 		do = append(do, sh.Group(refreshApt(c.sought(), s.age())))
 	}
-	do = append(do, aptGet(s, c))
+	do = append(do, marked(subjects, aptGet(s, c)))
 	if len(c.reholds) > 0 {
 		do = append(do, a.hold(c.reholds, true))
 	}

@@ -10,14 +10,17 @@ import (
 // repair completes an interrupted dpkg run, because apt-get refuses to work
 // until then and ignores pending triggers. If it fails, apt-get reports the
 // cause.
-const repair sh.Script = `states=$(dpkg-query -W -f '${db:Status-Status}\n') && journal=$(ls /var/lib/dpkg/updates) || exit
+const repair = `states=$(dpkg-query -W -f '${db:Status-Status}\n') && journal=$(ls /var/lib/dpkg/updates) || exit
 case $journal$states in
 [0-9]*|*half-*|*unpacked*|*triggers-*)
 	echo "dpkg was interrupted or left packages half done; running dpkg --configure -a" >&2
-	env DEBIAN_FRONTEND=noninteractive NEEDRESTART_MODE=l dpkg --force-confdef --force-confold --configure -a >&2 ||
+	` + configurePending + ` ||
 		echo "dpkg --configure -a failed; apt-get may still succeed" >&2
 	;;
 esac`
+
+// configurePending configures all packages that are half done, and processes their triggers.
+const configurePending sh.Script = `env DEBIAN_FRONTEND=noninteractive NEEDRESTART_MODE=l dpkg --force-confdef --force-confold --configure -a >&2`
 
 // oldLists returns a test for package lists older than age or than the sources.
 // The directory's mtime records the last fetch; apt-get does not update it if

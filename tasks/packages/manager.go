@@ -102,6 +102,9 @@ func (s Set) look(m Manager) sh.Script {
 		look = sh.Lines(look, sh.Cmd("set", append([]string{"--"}, names...)...))
 	}
 	look = sh.Lines(look, managers[m].list())
+	if m == APT {
+		look = sh.Lines(look, tellUnfinished)
+	}
 	if len(s.Latest) > 0 {
 		look = sh.Lines(look, sh.Cmd("set", append([]string{"--"}, s.Latest...)...), managers[m].offers(s))
 	}

@@ -17,9 +17,11 @@ type difference struct {
 	was, want []string
 }
 
-// Plan returns up to four steps, in order: release holds, mark packages as
-// manually installed, change packages, and set holds.
+// Plan returns up to five steps, in order: release holds, mark packages as
+// manually installed, change packages, finish an earlier transaction, and set
+// holds.
 func (s Set) Plan(got string) (c tasks.Change, err error) {
+	earlier, got := cutUnfinished(got)
 	k, err := parse(got)
 	if err != nil {
 		return c, err
@@ -41,7 +43,9 @@ func (s Set) Plan(got string) (c tasks.Change, err error) {
 		step.Preview = m.preview(s, d.changes)
 		c.Steps = append(c.Steps, step)
 	}
+	earlier.plan(&c, d.was, s.asked(), s.LockTimeout)
 	c.Steps = append(c.Steps, d.holds(m, held, s.Held)...)
+	excuseStaleMarker(&c)
 	if d.old && len(s.Latest) > 0 && len(d.want) == 1 && len(c.Steps) == 1 {
 		c.Found = pkglists.Unknown
 		if d.listed {

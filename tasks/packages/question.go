@@ -47,9 +47,13 @@ listed=$(packages_list $names) || return
 
 // packagesOf defines "packages_of N NAMES", which prints the lines of $listedN that
 // are about these packages. It fails for names that the manager may list
-// differently: dpkg ignores case, and to rpm a dot may start an architecture.
-const packagesOf sh.Script = `packages_of() {
+// differently: dpkg ignores case, and to rpm a dot may start an architecture. It also fails if one has a marker.
+const packagesOf = `packages_of() {
 	case $manager:$2 in apt:*[A-Z]*|dnf:*.*|zypper:*.*) return 1 ;; esac
+	if [ -d ` + markers + ` ]; then
+		IFS=' '
+		for name in $2; do [ ! -e ` + markers + `/"$name" ] || return 1; done
+	fi
 	echo "$manager"
 	eval "own_lines=\$listed$1"
 	set -f; IFS='

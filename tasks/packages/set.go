@@ -19,6 +19,10 @@ import (
 // rejected before anything is installed; check mode and the error list its
 // providers. With dnf, an obsoleted package fails after its replacement has
 // been installed, and the error names the replacement.
+//
+// With apt, a transaction that is interrupted or fails may leave other packages
+// half done, such as the owner of a trigger. The next set that names one of its
+// packages finishes them, or fails. Packages that were broken before do not count.
 type Set struct {
 	// Names lists packages to install: "haproxy" for any version, or
 	// "haproxy=2.6.12-1+deb12u2" for an exact version as the package manager

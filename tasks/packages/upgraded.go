@@ -19,8 +19,9 @@ import (
 // CacheAge count as a difference, though not as drift: apply refreshes them and
 // then upgrades. Held packages, and those that the package manager cannot
 // upgrade, are skipped.
-// With apt, it also completes failed or interrupted installations. Use package
-// reboot to reboot afterwards if needed.
+// With apt, it also completes failed or interrupted installations; with Sources,
+// those of their packages, and whatever its own upgrade has left half done. Use
+// package reboot to reboot afterwards if needed.
 //
 // The probe simulates the upgrade, which takes a second or two.
 type Upgraded struct {
@@ -120,7 +121,8 @@ func (u Upgraded) upgraders() []upgrader {
 // Probe prints the package manager, "name|state" for each half-installed
 // package, "name|version|new version" for each that would change, and "lists
 // old" if they are stale, after which apt adds "lists exist" if it has any. An
-// empty version means not installed.
+// empty version means not installed. Lines that start with "unfinished" are
+// about an earlier upgrade of the Sources.
 func (u Upgraded) Probe() sh.Script {
 	var all []branch
 	for _, m := range u.upgraders() {
@@ -134,7 +136,7 @@ func (u Upgraded) aptProbe() sh.Script {
 	if u.Autoremove {
 		args = append(args, "--auto-remove")
 	}
-	return u.look() + `
+	return u.tellUnfinished() + u.look() + `
 undone=$(printf '%s\n' "$packages" | awk 'NF && $3 !~ /^(installed|config-files|not-installed)$/ { print $4 "|" $3 }')
 [ -z "$undone" ] || printf '%s\n' "$undone" | sort
 ` + u.named(`plan=
@@ -148,6 +150,22 @@ $1 == "Inst" || $1 == "Remv" {
 	if (was != now) print $2 "|" was "|" now
 }' | sort -u`) + `
 ` + tellAge(u.age())
+}
+
+// subjects returns the names of the markers for Sources, which no package can have.
+func (u Upgraded) subjects() (all []string) {
+	for _, name := range u.Sources {
+		all = append(all, "source="+name)
+	}
+	return all
+}
+
+// tellUnfinished is empty without Sources, since the probe then lists all that is half done.
+func (u Upgraded) tellUnfinished() sh.Script {
+	if len(u.Sources) == 0 {
+		return ""
+	}
+	return sh.Cmd("set", append([]string{"--"}, u.subjects()...)...) + "\n" + tellUnfinished + " || exit\n"
 }
 
 // look sets $packages to one "source selection state name" line per selected
@@ -181,8 +199,9 @@ func (u Upgraded) named(script sh.Script) sh.Script {
 fi`
 }
 
-// Plan has one step for all packages.
+// Plan has one step for all packages, and one that finishes an earlier upgrade of the Sources.
 func (u Upgraded) Plan(got string) (c tasks.Change, err error) {
+	earlier, got := cutUnfinished(got)
 	first, rest, _ := strings.Cut(got, "\n")
 	if first == unmanaged {
 		return c, errUnmanaged
@@ -223,7 +242,9 @@ func (u Upgraded) Plan(got string) (c tasks.Change, err error) {
 		was, want = append(was, f[0]+" "+f[1]), append(want, f[0]+" "+f[2])
 	}
 	c.Add(transactionStep(was, want, upgraders[i].upgrade()))
-	if old && len(want) == 1 {
+	earlier.plan(&c, was, u.subjects(), u.LockTimeout)
+	excuseStaleMarker(&c)
+	if old && len(want) == 1 && len(c.Steps) == 1 {
 		c.Found = found
 	}
 	return c, nil
@@ -232,15 +253,15 @@ func (u Upgraded) Plan(got string) (c tasks.Change, err error) {
 // upgrade runs autoremove separately, because the upgrade can change which
 // kernels are unneeded.
 func (u Upgraded) upgrade() sh.Script {
+	prepare, upgrade := sh.Group(repair), unattended(u.LockTimeout, u.verb()...)
+	if len(u.Sources) > 0 {
+		prepare, upgrade = markedRepair(u.subjects()), marked(u.subjects(), u.byName())
+	}
 	do := []sh.Script{
 		sh.Group(installer.Await(aptLocks, "", u.LockTimeout)),
-		sh.Group(repair),
+		prepare,
 		sh.Group("if " + oldLists(u.age()) + "; then\n" + fetch + "\nfi"),
-	}
-	if len(u.Sources) > 0 {
-		do = append(do, u.byName())
-	} else {
-		do = append(do, unattended(u.LockTimeout, u.verb()...))
+		upgrade,
 	}
 	if u.Autoremove {
 		do = append(do, unattended(u.LockTimeout, "autoremove"))

@@ -30,6 +30,26 @@ while held=$(holder) || exit; [ -n "$held" ]; do
 	waited=$((waited + 1))
 done
 } &&
+{ find_half_done() {
+	half_done=$(dpkg-query -W -f '${binary:Package} ${db:Status-Status}\n') &&
+	half_done=$(printf '%s\n' "$half_done" | awk 'NF && $2 !~ /^(installed|config-files|not-installed)$/')
+}
+left_by() {
+	[ -n "$half_done" ] && [ -s "$1" ] || return 0
+	printf '%s\n' "$half_done" | awk 'NR == FNR { before[$1]; next } !($1 in before)' "$1" -
+}
+mark() (
+	[ -n "$hrun_state" ] && find_half_done && mkdir -p "$hrun_state"/dpkg-unfinished-1 && cd "$hrun_state"/dpkg-unfinished-1 || exit 0
+	for subject; do [ -s "$subject" ] || printf '%s\n' "$half_done" >"$subject"; done
+	sync ${hrun_sync--d} "$@" . .. || :
+) 2>/dev/null
+drop_finished() (
+	[ -d "$hrun_state"/dpkg-unfinished-1 ] && find_half_done || exit 0
+	set +f
+	for marker in "$hrun_state"/dpkg-unfinished-1/*; do [ -n "$(left_by "$marker")" ] || rm -f "$marker"; done
+	rmdir "$hrun_state"/dpkg-unfinished-1 || :
+) 2>/dev/null
+mark haproxy &&
 { states=$(dpkg-query -W -f '${db:Status-Status}\n') && journal=$(ls /var/lib/dpkg/updates) || exit
 case $journal$states in
 [0-9]*|*half-*|*unpacked*|*triggers-*)
@@ -38,6 +58,8 @@ case $journal$states in
 		echo "dpkg --configure -a failed; apt-get may still succeed" >&2
 	;;
 esac
+} &&
+drop_finished
 } &&
 { newline='
 '
@@ -100,4 +122,12 @@ fi); fi
 	exit 1
 }
 } &&
-env 'DEBIAN_FRONTEND=noninteractive' 'APT_LISTCHANGES_FRONTEND=none' 'NEEDRESTART_MODE=l' apt-get -q -y -o 'DPkg::Lock::Timeout=2' -o 'Dpkg::Options::=--force-confdef' -o 'Dpkg::Options::=--force-confold' -o 'Dpkg::Use-Pty=0' install --install-recommends -- haproxy >&2
+( set -- haproxy
+mark "$@"
+( env 'DEBIAN_FRONTEND=noninteractive' 'APT_LISTCHANGES_FRONTEND=none' 'NEEDRESTART_MODE=l' apt-get -q -y -o 'DPkg::Lock::Timeout=2' -o 'Dpkg::Options::=--force-confdef' -o 'Dpkg::Options::=--force-confold' -o 'Dpkg::Use-Pty=0' install --install-recommends -- haproxy >&2
+)
+status=$?
+[ "$status" != 0 ] || (cd "$hrun_state"/dpkg-unfinished-1 && rm -f -- "$@") 2>/dev/null
+drop_finished
+exit "$status"
+)

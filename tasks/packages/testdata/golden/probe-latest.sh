@@ -36,6 +36,23 @@ if [ -e /var/lib/apt/extended_states ]; then
 /^Architecture:/ { arch = $2 }
 /^Auto-Installed: 1/ && name in asked { print "automatic|" name "|" arch }' /var/lib/apt/extended_states "$@"
 fi &&
+if [ -d "$hrun_state"/dpkg-unfinished-1 ]; then (
+find_half_done() {
+	half_done=$(dpkg-query -W -f '${binary:Package} ${db:Status-Status}\n') &&
+	half_done=$(printf '%s\n' "$half_done" | awk 'NF && $2 !~ /^(installed|config-files|not-installed)$/')
+}
+left_by() {
+	[ -n "$half_done" ] && [ -s "$1" ] || return 0
+	printf '%s\n' "$half_done" | awk 'NR == FNR { before[$1]; next } !($1 in before)' "$1" -
+}
+unset half_done
+for subject; do
+	[ -e "$hrun_state"/dpkg-unfinished-1/"$subject" ] || continue
+	[ -n "${half_done+known}" ] || find_half_done || exit
+	echo unfinished
+	left_by "$hrun_state"/dpkg-unfinished-1/"$subject" | sed 's/^/unfinished /'
+done
+) fi &&
 set -- openssl &&
 policy=$(TMPDIR=/dev/shm apt-cache -o 'Dir::Cache::pkgcache=' -o 'Dir::Cache::srcpkgcache=' -o 'Dir::Log::Planner=/dev/null' policy -- "$@") &&
 printf '%s\n' "$policy" | awk '/^[^ ]/ { name = substr($1, 1, length($1) - 1) } $1 == "Candidate:" && $2 != "(none)" { print name "|" $2 }' &&

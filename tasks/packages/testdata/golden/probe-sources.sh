@@ -26,6 +26,24 @@ done
 case $manager in
 apt)
 echo apt
+set -- 'source=toy' 'source=g++-12'
+if [ -d "$hrun_state"/dpkg-unfinished-1 ]; then (
+find_half_done() {
+	half_done=$(dpkg-query -W -f '${binary:Package} ${db:Status-Status}\n') &&
+	half_done=$(printf '%s\n' "$half_done" | awk 'NF && $2 !~ /^(installed|config-files|not-installed)$/')
+}
+left_by() {
+	[ -n "$half_done" ] && [ -s "$1" ] || return 0
+	printf '%s\n' "$half_done" | awk 'NR == FNR { before[$1]; next } !($1 in before)' "$1" -
+}
+unset half_done
+for subject; do
+	[ -e "$hrun_state"/dpkg-unfinished-1/"$subject" ] || continue
+	[ -n "${half_done+known}" ] || find_half_done || exit
+	echo unfinished
+	left_by "$hrun_state"/dpkg-unfinished-1/"$subject" | sed 's/^/unfinished /'
+done
+) fi || exit
 packages=$(dpkg-query -W -f '${source:Package} ${db:Status-Want} ${db:Status-Status} ${binary:Package}\n') || exit
 packages=$(printf '%s\n' "$packages" | awk -v 'sources= toy g++-12 ' 'index(sources, " " $1 " ")')
 names=$(printf '%s\n' "$packages" | awk '$2 == "install" && $3 != "config-files" && $3 != "not-installed" { print $4 }')
