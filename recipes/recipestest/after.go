@@ -27,15 +27,10 @@ import (
 //
 // A file that neither play writes counts as empty, so an edited file.Replace shows no work there.
 // Likewise, only what the plays make is there for a drop-in with Only or a grant with Exact to remove.
-//
-// A task that a function of [recipes.Host.After] adds, in either play, has the work of a new host. Beyond that, it only
-// shows the removal of what the earlier play has certainly left, or a failure because of that. To find out, the first Check or
-// Apply calls the functions of the earlier play. After [World.Prints] or [World.Outputs] it does not, since those may
-// describe a host that has changed since.
+// The tasks that a function of [recipes.Host.After] adds find a new host.
 func SimulateAfter(t testing.TB, earlier, play *recipes.Play) *World {
 	t.Helper()
 	before, w := Simulate(t, earlier), Simulate(t, play)
-	first := earlier
 	if len(earlier.Needs()) > 0 || before.framed { // only a run shows all its stages, or what its YAML does
 		before.order.unknown = true // its hosts need not have been new
 		before.Apply()
@@ -56,15 +51,8 @@ func SimulateAfter(t testing.TB, earlier, play *recipes.Play) *World {
 	w.unseen = before.unseen
 	w.refresh()
 	w.earlier = earlier
-	w.additions = newAdditions(first)
 	w.inherit()
 	return w
-}
-
-// past relates the steps of the earlier play to those of the later one.
-type past struct {
-	namesakes      map[[2]string][]place  // of the earlier play, by host and name
-	earlier, later map[string][]ownedStep // the listed steps of each play, by the host that runs them
 }
 
 // edition is the plain steps that one host runs before and after an edit of the recipe.
@@ -78,7 +66,7 @@ func (w *World) isHeir(s ownedStep) bool { return !w.matched[[2]string{s.owner, 
 
 // inherit lets the tasks that are new to the world see what the earlier play has left.
 func (w *World) inherit() {
-	w.past = past{workOf(w.earlier), stepsByHost(w.earlier), stepsByHost(w.play)}
+	namesakes := workOf(w.earlier)
 	for host, part := range partsOf(w.earlier) {
 		skipped := rescuesOf(part)
 		for s := range stepsOf(part) {
@@ -90,26 +78,23 @@ func (w *World) inherit() {
 				w.order.assume(hostOf(host, s), s.Task)
 			}
 			if key := [2]string{host, s.Title}; !skipped[s] && !w.matched[key] {
-				w.applied(host, s)
+				w.applied(host, s, namesakes[key])
 			}
 		}
 	}
-	for host, later := range w.past.later {
-		w.inheritEdits(edition{host, plain(w.past.earlier[host]), plain(later)})
+	earlier := stepsByHost(w.earlier)
+	for host, later := range stepsByHost(w.play) {
+		e := edition{host, plain(earlier[host]), plain(later)}
+		w.inheritFiles(e)
+		w.inheritPackages(e, namesakes)
+		w.inheritOpposites(e, standingAfter(earlier[host]))
+		w.inheritDatabases(e)
 	}
 	if w.rebuild != nil || len(w.facts.samples) > 0 {
 		for key := range w.work() {
 			w.matched[key] = true
 		}
 	}
-}
-
-// inheritEdits shows the later steps what their namesakes cannot.
-func (w *World) inheritEdits(e edition) {
-	w.inheritFiles(e)
-	w.inheritPackages(e)
-	w.inheritOpposites(e)
-	w.inheritDatabases(e)
 }
 
 func rescuesOf(part *program.Part) map[*program.Step]bool {
@@ -125,9 +110,8 @@ func rescuesOf(part *program.Part) map[*program.Step]bool {
 }
 
 // applied lets the later tasks with the name of an earlier play's step see what that has left.
-func (w *World) applied(host string, s *program.Step) {
+func (w *World) applied(host string, s *program.Step, namesakes []place) {
 	key := [2]string{host, s.Title}
-	namesakes := w.past.namesakes[key]
 	for _, done := range places(host, s) {
 		if !hasSample(done.task) {
 			continue
@@ -161,10 +145,10 @@ func (w *World) appliedBeforeEdit(earlier tasks.Task, p place) {
 }
 
 // inheritPackages lets the edited sets see the packages of the earlier play, and of the sets before them.
-func (w *World) inheritPackages(e edition) {
+func (w *World) inheritPackages(e edition, namesakes map[[2]string][]place) {
 	for i, s := range e.later {
 		set, isSet := s.Task.(packages.Set)
-		if !isSet || !w.isHeir(s) || w.past.namesakes[[2]string{s.owner, s.Title}] != nil {
+		if !isSet || !w.isHeir(s) || namesakes[[2]string{s.owner, s.Title}] != nil {
 			continue
 		}
 		output, related := packagesAfter(tasksOf(slices.Concat(e.earlier, e.later[:i])), set)
@@ -230,14 +214,9 @@ func (w *World) correct(s ownedStep, predicted string) {
 	case err == nil && !w.showsWork(where, s.Task):
 		w.undo(where, s.Task, predicted)
 	case err != nil && (isLink || errors.As(err, new(*file.KindError))):
-		w.failWith(s, predicted, err)
+		w.undo(where, s.Task, predicted)
+		w.certainErrors[[2]string{s.owner, err.Error()}] = true
 	}
-}
-
-// failWith gives a task an output that it cannot be planned from, whatever changes before it.
-func (w *World) failWith(s ownedStep, output string, err error) {
-	w.undo(probeAt(hostOf(s.owner, s.Step), s.Task.Probe()), s.Task, output)
-	w.certainErrors[[2]string{s.owner, err.Error()}] = true
 }
 
 func (w *World) showsWork(where at, t tasks.Task) bool {
@@ -257,8 +236,8 @@ func (w *World) current(where at, t tasks.Task) string {
 // ownedStep is a step with the host whose work it is.
 type ownedStep struct {
 	*program.Step
-	owner, stage string
-	mayNotRun    bool // it is in a rescue, or around the work of a rolling update
+	owner     string
+	mayNotRun bool // it is in a rescue, or around the work of a rolling update
 }
 
 // isPlain reports whether the step is a task that the play runs if none fails.
@@ -273,24 +252,22 @@ func plain(steps []ownedStep) []ownedStep {
 // stepsByHost returns the steps of a play, by the host that runs them.
 func stepsByHost(play *recipes.Play) map[string][]ownedStep {
 	all := map[string][]ownedStep{}
-	for _, stage := range play.Stages {
-		for owner, part := range partsOfStage(stage) {
-			for _, s := range ownedSteps(owner, stage.Name, part) {
-				host := hostOf(owner, s.Step)
-				all[host] = append(all[host], s)
-			}
+	for owner, part := range partsOf(play) {
+		for _, s := range ownedSteps(owner, part) {
+			host := hostOf(owner, s.Step)
+			all[host] = append(all[host], s)
 		}
 	}
 	return all
 }
 
-func ownedSteps(owner, stage string, part *program.Part) (all []ownedStep) {
+func ownedSteps(owner string, part *program.Part) (all []ownedStep) {
 	rescues := rescuesOf(part)
 	for s := range program.Walk(part.Work...) {
-		all = append(all, ownedStep{s, owner, stage, rescues[s]})
+		all = append(all, ownedStep{s, owner, rescues[s]})
 	}
 	for s := range program.Walk(slices.Concat(part.Before, part.After, part.Gate)...) {
-		all = append(all, ownedStep{s, owner, stage, true})
+		all = append(all, ownedStep{s, owner, true})
 	}
 	return all
 }

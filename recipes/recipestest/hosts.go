@@ -1,7 +1,6 @@
 package recipestest
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -26,7 +25,6 @@ type hosts struct {
 	acted            bool               // it has done more than refuse tasks, which fixes nothing
 	turns            []turn             // of an Apply, in order
 	changed          map[[3]string]bool // by owner, ID and name; see [hosts.restoreAfterEvent]
-	stage            string             // of the latest event
 }
 
 // tally says where some kind of result has occurred.
@@ -57,7 +55,6 @@ func noSample(t simulation.Task, advice string) error {
 }
 
 func (h *hosts) Report(e report.Event) {
-	h.stage = cmp.Or(e.Stage, h.stage)
 	if e.Kind != report.Task {
 		return
 	}
@@ -104,7 +101,7 @@ func (h *hosts) Probe(t simulation.Task) (string, error) {
 func (h *hosts) printed(t simulation.Task) (string, error) {
 	where, key := probeAt(t.Host, t.Task.Probe()), [2]string{t.Owner, t.Name}
 	if h.world.dynamic[t.Owner] {
-		h.meet(t, where)
+		h.world.noteOpposable(t.Host, t.Task) // the run may have added it
 	}
 	if text, ok := h.world.unplaced[key]; ok {
 		h.memory.set(where, text)
@@ -125,16 +122,6 @@ func (h *hosts) printed(t simulation.Task) (string, error) {
 	before, _ := sampler.Sample()
 	h.memory.set(where, before)
 	return before, nil
-}
-
-// meet takes note of a task that the run may have added.
-func (h *hosts) meet(t simulation.Task, where at) {
-	h.world.noteOpposable(t.Host, t.Task)
-	isNew := h.world.meetAdded(h.stage, t)
-	out, known := h.world.prints[where]
-	if isNew && known {
-		h.memory.prints[where] = out // a check has its own copy
-	}
 }
 
 func (h *hosts) Apply(t simulation.Task, c tasks.Change, notify []*recipes.Handler) error {

@@ -140,8 +140,7 @@ func (w *World) undoIfOpposite(applied simulation.Task, t tasks.Task) {
 }
 
 // inheritOpposites gives work to the steps whose opposite the earlier play has left in effect.
-func (w *World) inheritOpposites(e edition) {
-	standing := standingAfter(w.past.earlier[e.host])
+func (w *World) inheritOpposites(e edition, standing []tasks.Task) {
 	for _, s := range e.later {
 		if w.isHeir(s) {
 			w.oppose(e.host, standing, s.Task)

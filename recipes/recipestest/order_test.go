@@ -157,6 +157,19 @@ func TestWrongOrderNamesBothLines(t *testing.T) {
 	}
 }
 
+func TestTimerOfAPreinstalledService(t *testing.T) {
+	service := unitFile("certbot.service")
+	role := inOrder(timer("certbot"), service)
+	why := applyAlone(t, role)
+	if !strings.Contains(why, "World.Prints") {
+		t.Errorf("the test ends with %q", why)
+	}
+	world := recipestest.Simulate(t, alone(t, role))
+	_, after := service.Sample()
+	world.Prints("a", service.String(), after)
+	world.Apply()
+}
+
 type sampledTask interface {
 	tasks.Task
 	tasks.Sampler
@@ -194,6 +207,7 @@ func TestOrdersThatMayWork(t *testing.T) {
 		"timer last":             inOrder(unitFile("app.service"), timer("app")),
 		"timer of a package":     inOrder(install("certbot"), timer("certbot"), unitFile("certbot.service")),
 		"standard timer":         inOrder(timer("logrotate"), unitFile("logrotate.service")),
+		"timer of e2fsprogs":     inOrder(timer("e2scrub_all"), unitFile("e2scrub_all.service")),
 		"timer of a template":    inOrder(unitFile("app@.service"), timer("app@a"), unitFile("app@a.service")),
 		"timer removed":          inOrder(systemd.Timer{Name: "app", Absent: true}, unitFile("app.service")),
 		"overridden service":     inOrder(content("/usr/lib/systemd/system/app.service"), timer("app"), unitFile("app.service")),

@@ -4,6 +4,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/hrun-dev/hrun/internal/pycompat/pyreq"
 	"github.com/hrun-dev/hrun/tasks/pip"
@@ -14,14 +15,32 @@ func shareVirtualenv(a, b pip.Packages) bool {
 	return a.Virtualenv != "" && path.Clean(a.Virtualenv) == path.Clean(b.Virtualenv)
 }
 
+// mayUndoPip is like [mayUndo]. Any package may bring back one that was removed, but an installation removes none.
+func mayUndoPip(p, earlier pip.Packages) bool {
+	hasRemoval := len(p.Absent) > 0 || len(earlier.Absent) > 0
+	return shareVirtualenv(p, earlier) && (hasRemoval || slices.ContainsFunc(earlier.Names, rulesOut(p)))
+}
+
 // rulesOut returns a function that reports whether a task removes the package of a requirement, or needs another version.
 func rulesOut(p pip.Packages) func(requirement string) bool {
 	return func(requirement string) bool {
-		r := parseRequirement(requirement)
-		removes := func(name string) bool { return parseRequirement(name).Name == r.Name }
-		replaces := func(own string) bool { return contradict(parseRequirement(own), r) }
+		removes := func(name string) bool { return isSamePackage(name, requirement) }
+		replaces := func(own string) bool {
+			return own != requirement && isSamePackage(own, requirement) && contradict(parseRequirement(own), parseRequirement(requirement))
+		}
 		return slices.ContainsFunc(p.Absent, removes) || slices.ContainsFunc(p.Names, replaces)
 	}
+}
+
+// isSamePackage compares the first words before it parses two requirements, since that is too slow for every pair of tasks.
+func isSamePackage(a, b string) bool {
+	return strings.EqualFold(firstWord(a), firstWord(b)) && parseRequirement(a).Name == parseRequirement(b).Name
+}
+
+func firstWord(text string) string {
+	text = strings.TrimSpace(text)
+	rest := strings.TrimLeftFunc(text, func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) })
+	return strings.TrimSuffix(text, rest)
 }
 
 func parseRequirement(text string) pyreq.Requirement {
@@ -29,9 +48,9 @@ func parseRequirement(text string) pyreq.Requirement {
 	return r
 }
 
-// contradict reports whether no version satisfies two requirements. An example only proves that if one is pinned.
+// contradict reports whether no version satisfies two requirements of a package. An example only proves that if one is pinned.
 func contradict(a, b pyreq.Requirement) bool {
-	return a.Name == b.Name && (isPinned(a) || isPinned(b)) && !allowsExample(a, b) && !allowsExample(b, a)
+	return (isPinned(a) || isPinned(b)) && !allowsExample(a, b) && !allowsExample(b, a)
 }
 
 func isPinned(r pyreq.Requirement) bool {

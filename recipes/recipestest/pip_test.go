@@ -64,6 +64,7 @@ func TestRemovalOfAnEarlierPythonPackage(t *testing.T) {
 	for name, e := range map[string]edit{
 		"installed":             becomes("work", lib, removal),
 		"beside another":        replaces("work", restarting{lib, elsewhere}, elsewhere, removal),
+		"replaced":              becomes("work", lib, pipInstall("new"), removal),
 		"only elsewhere":        becomes("", elsewhere, removal),
 		"removed already":       replaces("", restarting{lib, pipRemove("lib", "other")}, removal),
 		"script in between":     becomes("", lib, script, removal),

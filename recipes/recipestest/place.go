@@ -77,21 +77,11 @@ func repeatsOf(play *recipes.Play) map[[3]string]bool {
 func partsOf(play *recipes.Play) iter.Seq2[string, *program.Part] {
 	return func(yield func(string, *program.Part) bool) {
 		for _, s := range play.Stages {
-			for host, part := range partsOfStage(s) {
-				if !yield(host, part) {
-					return
-				}
-			}
-		}
-	}
-}
-
-func partsOfStage(s *recipes.Stage) iter.Seq2[string, *program.Part] {
-	return func(yield func(string, *program.Part) bool) {
-		for _, seg := range program.Unwrap(s.Handle()) {
-			for _, h := range s.Hosts {
-				if part := seg.Parts[h.Name]; part != nil && !yield(h.Name, part) {
-					return
+			for _, seg := range program.Unwrap(s.Handle()) {
+				for _, h := range s.Hosts {
+					if part := seg.Parts[h.Name]; part != nil && !yield(h.Name, part) {
+						return
+					}
 				}
 			}
 		}

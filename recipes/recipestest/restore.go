@@ -88,7 +88,7 @@ func mayUndoDirectly(t, earlier tasks.Task) bool {
 		}
 	case pip.Packages:
 		if now, is := byValue(t).(pip.Packages); is && now.Virtualenv != "" {
-			return shareVirtualenv(now, was) // any package may bring another along
+			return mayUndoPip(now, was)
 		}
 	case postgresql.Grant:
 		if now, is := byValue(t).(postgresql.Grant); is {

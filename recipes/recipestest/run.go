@@ -19,7 +19,6 @@ import (
 // "waiting", unless [recipes.Host.Do] only repeats it. Previews are not run.
 func (w *World) Check() string {
 	w.t.Helper()
-	w.recallAdded()
 	return w.run(&hosts{world: w, memory: w.memory.clone(), check: true})
 }
 
@@ -42,10 +41,8 @@ func (w *World) Check() string {
 // upgrade, and has not rolled back, a further Apply or Check fails the test.
 func (w *World) Apply() string {
 	w.t.Helper()
-	w.recallAdded()
 	h := &hosts{world: w, memory: w.memory, changed: map[[3]string]bool{}}
 	text := w.run(h)
-	w.additions = nil // what the earlier play has left is out of date
 	err := w.order.follow(w.play, h.turns)
 	if err != nil {
 		w.t.Fatal(err)
@@ -109,7 +106,12 @@ func (w *World) run(h *hosts) string {
 	w.t.Helper()
 	w.refresh()
 	h.story.heldBack = map[string]bool{}
-	err := w.simulate(h, h.check)
+	ctx := program.WithBuild(context.Background(), func(b *program.Build) { b.Simulation.Unseen = &w.unseen })
+	if w.rebuild != nil {
+		w.begun = false
+		ctx = program.WithBuild(ctx, func(b *program.Build) { b.Simulation.Rebuild = program.Rebuild[*recipes.Play](w.extend) })
+	}
+	err := simulation.Run(ctx, w.play, h, h.check, h)
 	if err != nil {
 		w.t.Fatal(err)
 	}
@@ -117,21 +119,6 @@ func (w *World) run(h *hosts) string {
 		w.t.Fatal(h.misuse)
 	}
 	return h.story.String()
-}
-
-// observedHosts also get the events of their run.
-type observedHosts interface {
-	simulation.Hosts
-	report.Reporter
-}
-
-func (w *World) simulate(h observedHosts, check bool) error {
-	ctx := program.WithBuild(context.Background(), func(b *program.Build) { b.Simulation.Unseen = &w.unseen })
-	if w.rebuild != nil {
-		w.begun = false
-		ctx = program.WithBuild(ctx, func(b *program.Build) { b.Simulation.Rebuild = program.Rebuild[*recipes.Play](w.extend) })
-	}
-	return simulation.Run(ctx, w.play, h, check, h)
 }
 
 func differs(e report.Event) bool {

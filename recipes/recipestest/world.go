@@ -36,10 +36,7 @@ type World struct {
 	begun   bool                           // the current run has got that play
 	stages  []*recipes.Stage               // of all builds
 	earlier *recipes.Play                  // see [SimulateAfter]; may be nil
-	past    past                           // what that has left
 	matched map[[2]string]bool             // by host and name: the tasks that have seen what it has left
-
-	additions *additions // nil unless the tasks of After can be related to that play
 
 	certainErrors map[[2]string]bool // by host and text: those that no earlier task can have fixed
 
@@ -168,7 +165,6 @@ func (w *World) addHandler(host string, m program.Marker) {
 func (w *World) Prints(host, task, text string) {
 	w.t.Helper()
 	found := w.find(host, task)
-	w.forgetAdditions()
 	for _, p := range found {
 		w.set(p.at, text)
 		w.order.assume(p.host, p.task)
@@ -184,7 +180,6 @@ func (w *World) Prints(host, task, text string) {
 func (w *World) Outputs(host, task, stdout string) {
 	w.t.Helper()
 	w.find(host, task)
-	w.forgetAdditions()
 	w.outputs[[2]string{host, task}] = stdout
 }
 

@@ -172,8 +172,8 @@ func (m *Machine) findEarlyUse(later declaration, made []effect.Resource) error 
 }
 
 func tooEarly(earlier *Step, needed string, later *Step) error {
-	return fmt.Errorf("host %s: %s needs %s, which only the later %s creates; a run on a new host fails unless that comes first",
-		earlier.Host, mention(earlier), needed, mention(later))
+	return fmt.Errorf("host %s: %s needs %s, which only the later %s creates; a run on a new host fails unless that comes first. "+
+		`If your hosts have it already, pass the later task's "after" sample to World.Prints`, earlier.Host, mention(earlier), needed, mention(later))
 }
 
 // lacked reports whether the new machine was without something that a task has created.
