@@ -11,7 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// pip takes a package for installed as long as its metadata is there, and only undoes its work if it is not killed. Other
+// pip takes a package for installed as long as its metadata is there, and does not always undo a failure. Other
 // installers leave packages that look just as incomplete, so they are only examined while a marker shows an interruption.
 
 // markerName ends in the version of its format. The file says what was running: "pip" or "venv".
@@ -45,9 +45,14 @@ def lacks_scripts(at):
     scripts = re.findall(r"^\s*([^\s=#]+)\s*=", "".join(sections), re.M)
     places = sysconfig.get_path("scripts"), os.path.join(site.getuserbase(), "bin")
     return any(not any(os.path.lexists(os.path.join(place, s)) for place in places) for s in scripts)
+def has_gone(path):
+    if os.path.lexists(path):
+        return False
+    parent = os.path.dirname(path)
+    return os.stat(parent).st_mtime >= since if os.path.exists(parent) else has_gone(parent)
 def lacks_files(at):
     files = (row[0] for row in csv.reader(read(at, "RECORD").splitlines()) if row)
-    return any(not f.endswith(".pyc") and not os.path.lexists(os.path.join(os.path.dirname(at), f)) for f in files)
+    return any(not f.endswith(".pyc") and has_gone(os.path.join(os.path.dirname(at), f)) for f in files)
 def name_of(at):
     field = re.search(r"^Name: *(\S+)", read(at, "METADATA"), re.M)
     return re.sub(r"[-_.]+", "-", field.group(1) if field else os.path.basename(at).split("-")[0]).lower()
@@ -110,7 +115,8 @@ func (left interruption) isPipBroken() bool {
 	return left.command == "venv" || slices.Contains(left.partial, "pip")
 }
 
-// marked runs pip, and leaves the marker if that is killed. One from before stays while anything is left to repair.
+// marked runs pip, and leaves the marker if that is killed. After a failure, or if it is from before, the marker stays while
+// anything is left to repair.
 func (p Packages) marked(pip sh.Script) sh.Script {
 	return sh.Subshell(`marker=` + p.marker() + ` earlier= status=0
 tidy() { cd / && ` + p.examine("tidy") + `; }
@@ -121,7 +127,7 @@ else
 	{ mkdir -p "${marker%/*}" && echo pip >"$marker"; } 2>/dev/null || :
 fi
 ` + pip + ` || status=$?
-[ $status -gt 128 ] || { [ -n "$earlier" ] && [ -n "$(tidy)" ]; } || rm -f "$marker"
+[ $status -gt 128 ] || { [ "$earlier$status" != 0 ] && [ -e "$marker" ] && [ -n "$(tidy)" ]; } || rm -f "$marker"
 exit $status`)
 }
 

@@ -58,9 +58,12 @@ func TestSoakRealPip(t *testing.T) {
 }
 
 // killPip is a module that kills pip once it is about to open, rename or remove a file whose name has some text.
+// For the package "full", the disk is full instead.
 const killPip = `import os, signal, sys
 def hook(event, args):
     if event in ("open", "os.rename", "os.remove") and os.environ["KILL_AT"] in event + " " + str(args[0]):
+        if "/full.py" in str(args[0]):
+            raise OSError(28, "No space left on device")
         os.kill(os.getpid(), signal.SIGKILL)
 if os.environ.get("KILL_AT"):
     sys.addaudithook(hook)
@@ -71,6 +74,7 @@ func TestSoakInterruptedPip(t *testing.T) {
 	wheel(t, h.Root, "app", "1.0", "Requires-Dist: lib; python_version >= '3'\n")
 	wheel(t, h.Root, "lib", "1.0", "")
 	wheel(t, h.Root, "lib", "2.0", "")
+	wheel(t, h.Root, "full", "1.0", "")
 	taskstest.Files(map[string]string{"/hook/sitecustomize.py": killPip})(t, h.Root)
 	env := append(h.Shell.Env, "PYTHONPATH="+h.Root+"/hook")
 	task := func(text string) Packages {
@@ -91,9 +95,10 @@ func TestSoakInterruptedPip(t *testing.T) {
 		{"lib==1.0", "lib-1.0.dist-info/WHEEL", "lib==2.0", "app-1.0.dist-info/INSTALLER app.py lib-2.0.dist-info/INSTALLER lib.py"},
 		{"lib==1.0", "site-packages/__pycache__/lib", "app", "app-1.0.dist-info/INSTALLER app.py lib-2.0.dist-info/INSTALLER lib.py"},
 		{"lib==1.0", "site-packages/__pycache__/lib", "-app lib", ""},
+		{"full", "site-packages/full.py", "full", "full-1.0.dist-info/INSTALLER full.py"},
 	} {
 		h.Shell.Env = append(slices.Clip(env), "KILL_AT="+c.at)
-		if _, r := h.Apply(task(c.killed)); r.Status != 137 {
+		if _, r := h.Apply(task(c.killed)); r.Status == 0 {
 			t.Fatalf("%+v: not killed: %+v", c, r)
 		}
 		h.Shell.Env = env
@@ -107,7 +112,7 @@ func TestSoakInterruptedPip(t *testing.T) {
 		if h.Run(site+"test -e ../../../bin/activate && ! test -e "+p.marker()).Err() != nil {
 			t.Errorf("%+v leaves the marker, or half an environment", c)
 		}
-		got := h.Run(site + "ls -d [al]*.py [al]*-info/INSTALLER").Stdout
+		got := h.Run(site + "ls -d [afl]*.py [afl]*-info/INSTALLER").Stdout
 		if strings.Join(strings.Fields(got), " ") != c.want {
 			t.Errorf("%+v leaves %q", c, got)
 		}

@@ -16,7 +16,7 @@ import (
 
 // Account manages a user as Ansible's user module does. Choose it over [User] to move a home directory, generate
 // a key or clear a property, or for a user of a directory service. A zero field leaves that property alone.
-// It finishes interrupted work on the home directory as [User] does.
+// It treats interrupted work on the home directory as [User] does.
 type Account struct {
 	Name   string
 	UID    int
@@ -102,7 +102,7 @@ func (a Account) Probe() sh.Script {
 
 func (a Account) markers() markers { return markers{user: a.Name} }
 
-// lookMore prints what the module's task does not know: unfinished work, and where a new home goes.
+// lookMore prints what the module's task does not know: unfinished work.
 func (a Account) lookMore() sh.Script {
 	switch {
 	case a.Absent && a.RemoveHome:
@@ -110,11 +110,7 @@ func (a Account) lookMore() sh.Script {
 	case a.Absent:
 		return ""
 	}
-	owners := a.markers().lookOwners(a.UID != 0, a.Group != "")
-	if a.NoHome || a.Home != "" {
-		return owners
-	}
-	return sh.Lines(owners, sh.Group(lookBase("")))
+	return a.markers().lookUnfinished(a.UID != 0, a.Group != "", !a.NoHome)
 }
 
 // Plan returns an error if a group is missing, or if the UID is taken.
@@ -128,24 +124,12 @@ func (a Account) Plan(got string) (tasks.Change, error) {
 	case a.Absent && left != "":
 		return a.markers().planRemains(got)
 	case !c.Empty() && c.Steps[0].Field == "user":
-		c.Steps[0].Do, err = a.add(got, c.Steps[0].Do)
+		c.Steps[0].Do = a.markers().add(c.Steps[0].Do, !a.NoHome)
 	default:
 		a.markers().planOwners(&c, got)
+		err = a.markers().planBegun(&c, got)
 	}
 	return c, err
-}
-
-// add returns the script that creates the user, given that of the module's task.
-func (a Account) add(got string, add sh.Script) (sh.Script, error) {
-	if !a.NoHome {
-		a.NoHome, a.KeyType = true, ""
-		homeless, err := a.task().Plan(got)
-		if err != nil {
-			return "", err
-		}
-		add = addWithHome("", a.Name, or(printed(got, "target"), defaultHome(a.Name, got)), add, homeless.Steps[0].Do)
-	}
-	return sh.Lines(a.markers().forget(), sh.Group(add)), nil
 }
 
 // Effects implements [tasks.Declarer].

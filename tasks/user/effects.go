@@ -63,7 +63,7 @@ func (u User) Effects(got string) tasks.Effects {
 		e = effect.With(e, effect.Preempted)
 	}
 	_, left := remainder(got)
-	home := cmp.Or(u.Home, now.home, left, defaultHome(u.Name, got))
+	home := cmp.Or(u.Home, now.home, left, "/home/"+u.Name)
 	if u.CreateHome && now.there {
 		e.Reads = append(e.Reads, tasks.Path.Of(home)...)
 	}

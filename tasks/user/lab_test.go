@@ -28,7 +28,7 @@ type box struct{ *containertest.Containers }
 // resumes fails twice for a mount in the home, and then finishes without it.
 func (b box) resumes(t *testing.T, task tasks.Task) {
 	t.Helper()
-	b.Sh("box", "mkdir -p /home/ann/sub && mount --bind -o ro /home/ann/sub /home/ann/sub")
+	b.Sh("box", "mount --bind -o ro /home/ann/sub /home/ann/sub")
 	for range 2 {
 		_, err := b.Try(site{task})
 		if err == nil {
@@ -52,9 +52,7 @@ func (b box) want(t *testing.T, script sh.Script, want string) {
 
 func TestLabUnfinishedWork(t *testing.T) {
 	b := box{containertest.Start(t, "box", vm.Parameters{})}
-	b.Sh("box", `cd /etc/skel && mkdir -m 700 sub && touch sub/file && chmod 664 sub/file &&
-ln -s /etc/skel/sub inner && ln -s /nowhere outer && chmod g+s /home && useradd -m model`)
-	const list = ` && find . -printf '%p %y %m %l\n' | sed s/model/ann/ | sort`
+	b.Sh("box", "mkdir /etc/skel/sub")
 	for _, steps := range [][4]tasks.Task{
 		{
 			user.User{Name: "ann", CreateHome: true}, user.User{Name: "ann", UID: 3001},
@@ -66,7 +64,13 @@ ln -s /etc/skel/sub inner && ln -s /nowhere outer && chmod g+s /home && useradd 
 		},
 	} {
 		b.Apply(site{steps[0]})
-		b.want(t, "cd /home/ann"+list, strings.TrimSpace(b.Sh("box", "cd /home/model"+list)))
+		b.Sh("box", "touch /var/lib/hrun/user-1/ann.creation")
+		_, err := b.Try(site{steps[0]})
+		if err == nil || !strings.Contains(err.Error(), "the creation of /home/ann was interrupted") {
+			t.Errorf("%+v: %v", steps[0], err)
+		}
+		b.Sh("box", "rm -r /home/ann")
+		b.Apply(site{steps[0]})
 		b.resumes(t, steps[1])
 		b.resumes(t, steps[2])
 		b.want(t, `find /home/ann -printf '%U:%g\n' | sort -u`, "3001:users")

@@ -42,7 +42,7 @@ func (u User) look(in input) sh.Script {
 		u.lookShadow(),
 		u.lookHome(),
 		lookTaken(in, "passwd", u.Name, u.UID),
-		u.markers().lookOwners(u.UID != 0, u.Group != ""),
+		u.markers().lookUnfinished(u.UID != 0, u.Group != "", u.CreateHome),
 		u.lookProcesses(),
 	)
 }
@@ -115,10 +115,7 @@ func (u User) lookHome() sh.Script {
 	if !u.CreateHome {
 		return ""
 	}
-	home := `if [ -z "$home" ]; then
-` + lookBase(u.etc) + `
-fi
-p=${home:-$base/` + sh.Word(u.Name) + `}`
+	home := sh.Script(`p=${home:-` + sh.Word("/home/"+u.Name) + `}`)
 	if u.Home != "" {
 		home = "p=" + sh.Word(u.Home)
 	}
@@ -192,7 +189,7 @@ func parse(name, got string) (a account, err error) {
 			a.taken = value
 		case word == "busy":
 			a.busy = true
-		case word == "former" || word == "base": // read by [printed]
+		case word == "former" || word == "begun" || word == "partial": // read by [printed]
 		default:
 			return a, fmt.Errorf("user %s: probe printed %q", name, line)
 		}

@@ -10,7 +10,7 @@ import (
 )
 
 // markers are the files that show unfinished work on the home directory of a user. The entry
-// in passwd(5) cannot: usermod(8) writes it first, and userdel(8) removes it even after a failure.
+// in passwd(5) cannot: useradd(8) and usermod(8) write it first, and userdel(8) removes it even after a failure.
 type markers struct{ user, etc string }
 
 // path returns a shell word. The directory has the version of the format.
@@ -24,7 +24,22 @@ func (m markers) path(kind string) sh.Script {
 
 // forget removes all markers, which must not apply to a later user of the same name.
 func (m markers) forget() sh.Script {
-	return "rm -f " + m.path(userID.field) + " " + m.path(groupID.field) + " " + m.path(removal)
+	return "rm -f " + m.path(userID.field) + " " + m.path(groupID.field) + " " + m.path(creation) + " " + m.path(removal)
+}
+
+// lookUnfinished looks for interrupted work on the things that a task manages.
+func (m markers) lookUnfinished(uid, group, home bool) sh.Script {
+	var looks []sh.Script
+	if uid {
+		looks = append(looks, m.lookFormer(userID))
+	}
+	if group {
+		looks = append(looks, m.lookFormer(groupID))
+	}
+	if home {
+		looks = append(looks, m.lookBegun())
+	}
+	return sh.Lines(looks...)
 }
 
 // readEntry sets $uid, $gid and $home, which are empty without a local user.

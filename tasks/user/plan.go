@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -34,9 +35,13 @@ func (u User) Plan(got string) (c tasks.Change, err error) {
 		u.change(&c, now)
 		u.markers().planOwners(&c, got)
 	} else {
-		c.Differ("user", "absent", u.describe(), u.add(now, or(u.Home, defaultHome(u.Name, got))))
+		c.Differ("user", "absent", u.describe(), u.markers().add(u.add(now), u.CreateHome))
 	}
 	u.planPassword(&c, now)
+	err = u.markers().planBegun(&c, got)
+	if err != nil {
+		return tasks.Change{}, err
+	}
 	return needing(now.tools, c)
 }
 
@@ -90,7 +95,7 @@ func (u User) change(c *tasks.Change, now account) {
 		c.Differ("expires", date(now.expires), u.Expires, inUTC+sh.Cmd("usermod", "-e", u.expiry(), u.Name))
 	}
 	if u.CreateHome {
-		c.Differ(homeField, now.homeIs, "directory", makeHome(u.etc, u.Name, or(u.Home, now.home)))
+		c.Differ(homeField, now.homeIs, "directory", u.makeHome(now))
 	}
 }
 
@@ -117,16 +122,37 @@ func date(day string) string {
 	return time.Unix(0, 0).UTC().AddDate(0, 0, n).Format(time.DateOnly)
 }
 
-// add returns the script that creates the user, without a password.
-func (u User) add(now account, home string) sh.Script {
-	add := u.useradd(now, "-M")
-	if u.CreateHome {
-		add = addWithHome(u.etc, u.Name, home, u.useradd(now, "-m"), add)
-	}
-	return sh.Lines(u.markers().forget(), sh.Group(add))
+// makeHome creates an existing user's home directory, and renames it into place
+// once the user owns its contents.
+func (u User) makeHome(now account) sh.Script {
+	home := path.Clean(or(u.Home, now.home))
+	skel := sh.Word(below(u.etc, "skel"))
+	return atomicwrite.Beside(home, "",
+		`mkdir "./$n"`,
+		"if [ -d "+skel+" ]; then ( umask 022; cp -R "+skel+`/. "./$n/" ); fi`,
+		"owner=$("+sh.Cmd("id", "-u", u.Name)+"):$("+sh.Cmd("id", "-g", u.Name)+")",
+		`chown -hR "$owner" "./$n"`,
+		sh.Group(u.homeMode()),
+		`mv -T "./$n" "../$n"`,
+		atomicwrite.Relabel(`"../$n"`),
+	)
 }
 
-func (u User) useradd(now account, homeOption string) sh.Script {
+// homeMode gives "./$n" the mode that useradd(8) would; see login.defs(5).
+func (u User) homeMode() sh.Script {
+	defs := sh.Word(below(u.etc, "login.defs"))
+	return `mode= mask=022
+if [ -f ` + defs + ` ]; then
+	while read -r key value _ || [ -n "$key" ]; do
+		value=${value#\"} value=${value%%[!0-9A-Fa-fx]*}
+		case $key in HOME_MODE) mode=$value ;; UMASK) mask=${value:-$mask} ;; esac
+	done <` + defs + `
+fi
+chmod "$(printf %o $((${mode:-0777 & ~$mask})))" "./$n"`
+}
+
+// add returns the command that creates the user, without a password.
+func (u User) add(now account) sh.Script {
 	var args []string
 	option := func(name, value string) {
 		if value != "" {
@@ -154,7 +180,12 @@ func (u User) useradd(now account, homeOption string) sh.Script {
 	option("-s", u.Shell)
 	option("-d", u.Home)
 	option("-e", u.expiry())
-	add := sh.Cmd("useradd", append(args, homeOption, u.Name)...)
+	if u.CreateHome {
+		args = append(args, "-m")
+	} else {
+		args = append(args, "-M")
+	}
+	add := sh.Cmd("useradd", append(args, u.Name)...)
 	if u.expiry() != "" {
 		return inUTC + add
 	}

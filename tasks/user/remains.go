@@ -13,14 +13,14 @@ import (
 // removal is the marker of a home that userdel(8) may have left. Its line is "UID INODE HOME".
 const removal = "removal"
 
-// remove runs userdel, under a marker if that also removes the home.
+// remove runs userdel, under a marker if that also removes a home which the user owns.
 func (m markers) remove(userdel sh.Script, withHome bool) sh.Script {
 	if !withHome {
 		return sh.Lines(sh.Subshell(userdel), m.forget())
 	}
 	return m.readEntry() + "marker=" + m.path(removal) + `
 rm -f "$marker" || exit
-if [ -d "$home" ]; then
+if [ -d "$home" ] && [ "$(stat -c %u -- "$home")" = "$uid" ]; then
 line="$uid $(stat -c %i -- "$home") $home"
 ` + mark + `fi
 if ` + sh.Subshell(userdel) + `; then ` + m.forget() + `; exit; else status=$?; fi
@@ -29,7 +29,7 @@ exit $status`
 }
 
 // lookRemains prints "remains", the inode and the path of a home that has outlasted its user, and
-// "kept" with a reason if it is not safe to remove. A directory that is now a user's home is no remainder.
+// "kept" with a reason if it is not safe to remove. An empty mount point, or a directory that is now a user's home, is no remainder.
 func (m markers) lookRemains() sh.Script {
 	return "if [ -e " + m.path(removal) + " ]; then (\n" + m.readEntry() + `[ -z "$uid" ] || exit 0
 marker=` + m.path(removal) + `
@@ -43,9 +43,10 @@ while IFS=: read -r name _ id _ _ dir _ || [ -n "$name" ]; do
 done ` + whole(m.etc)("passwd") + `
 ! getent passwd "$uid" >/dev/null 2>&1 || kept="its owner is now another user"
 [ "$(stat -c %i -- "$home")" = "$inode" ] || kept='it has been replaced'
-[ "$(stat -c %u -- "$home")" = "$uid" ] || kept='the user did not own it'
+[ "$(stat -c %u -- "$home")" = "$uid" ] || kept='it has another owner'
 [ "$real" = "${home%/}" ] || [ ! -L "${home%/}" ] || kept='it is a link'
 mount=$(printf '%s\n' "$real" | sed 's/\\/\\134/g; s/ /\\040/g; s/	/\\011/g')
+! grep -qsF " $mount " /proc/self/mounts || [ -n "$(ls -A -- "$home")" ] || exit 0
 ! grep -qsF -e " $mount " -e " $mount/" /proc/self/mounts || kept='something is mounted in it'
 busy=$(` + lookBusy(m.etc) + `) || exit
 [ -z "$busy" ] || kept='its owner has running processes'
@@ -68,7 +69,7 @@ func (m markers) planRemains(got string) (c tasks.Change, err error) {
 		return c, nil
 	}
 	if reason != "" {
-		return c, fmt.Errorf("user %s is gone, but %s was not removed, because %s: remove it yourself, or remove %s to keep it",
+		return c, fmt.Errorf("user %s is gone, but %s was not removed, because %s: see what in it is still needed, and then remove %s",
 			m.user, home, reason, printed(got, "marker"))
 	}
 	home = path.Clean(home)

@@ -34,18 +34,6 @@ done <` + m.path(id.field) + ` || exit
 [ -z "$` + found + `" ] || echo "$` + found + `"`)
 }
 
-// lookOwners looks for unfinished changes of the numbers that a task manages.
-func (m markers) lookOwners(uid, group bool) sh.Script {
-	var looks []sh.Script
-	if uid {
-		looks = append(looks, m.lookFormer(userID))
-	}
-	if group {
-		looks = append(looks, m.lookFormer(groupID))
-	}
-	return sh.Lines(looks...)
-}
-
 // isRenumbering reports whether the probe has found an unfinished change of a number.
 func isRenumbering(got string) bool { return printed(got, "former") != "" }
 

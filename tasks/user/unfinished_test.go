@@ -19,7 +19,6 @@ type fragile struct {
 func newFragile(t *testing.T) fragile {
 	testenv.NeedRoot(t)
 	commands := shadow()
-	commands["cp"] = `exec /bin/cp "$@"`
 	for name, command := range commands {
 		commands[name] = fmt.Sprintf(`tool() (%s)
 if [ -e "$ROOT/%[2]s.once" ]; then cd "$ROOT"; mv %[2]s.once running; . ./running; else tool "$@"; fi`, command, name)
@@ -125,23 +124,14 @@ func TestRefusalLeavesNoMarker(t *testing.T) {
 
 func TestInterruptedNewHome(t *testing.T) {
 	h := newFragile(t)
-	h.must(`umask 022 && mkdir -p etc/default base custom/.ssh && printf 'HOME=%s\nSKEL=%s\n' "$ROOT/base" "$ROOT/custom" >etc/default/useradd &&
-cd custom && echo a >.ssh/config && echo b >'a b' && chmod 700 .ssh && chmod 664 'a b' && ln 'a b' hard &&
-ln -s "$ROOT/custom/hard" inner && ln -s /nowhere outer && chmod g+s ../base`)
-	u := User{Name: "ours", Group: "users", CreateHome: true}
-	h.interrupt(u, "cp", "exit 143")
-	h.want("ls -A base", "")
+	u := User{Name: "ours", Home: h.Root + "/home/ours", CreateHome: true}
+	h.interrupt(u, "useradd", `tool "$@"; exit 143`)
+	_, err := h.Plan(h.own(u))
+	if err == nil || !strings.Contains(err.Error(), "may lack files of the skeleton") {
+		t.Errorf("got %v", err)
+	}
+	h.must("rm -r home/ours")
 	h.finish(u)
-	h.want(`cd base/ours && find . -uid "$(id -u ours)" -gid 100 -printf '%p %m %l\n' | LC_ALL=C sort`,
-		". 755 ./.ssh 700 ./.ssh/config 644 ./a b 664 ./hard 664 ./inner 777 "+h.Root+"/base/ours/hard ./outer 777 /nowhere")
-}
-
-func TestHooksFindTheHome(t *testing.T) {
-	h := newFragile(t)
-	h.must(`hooks=etc/shadow-maint/useradd-post.d; mkdir -p $hooks &&
-printf '#!/bin/sh\ntouch %s/home/new/hooked\n' "$ROOT" >$hooks/hook && chmod +x $hooks/hook`)
-	h.finish(User{Name: "new", Home: h.Root + "/home/new", CreateHome: true})
-	h.want("ls home/new", "hooked")
 }
 
 // leaveHome is a userdel that cannot remove the home.
@@ -156,7 +146,7 @@ func TestRemainingHome(t *testing.T) {
 	h.want("ls home outside", "home: outside: file")
 
 	for reason, since := range map[string]sh.Script{
-		"did not own":           `chown 0 home/deploy`,
+		"has another owner":     `chown 0 home/deploy`,
 		"has been replaced":     `mv home/deploy home/old && cp -a home/old home/deploy`,
 		"is a link":             `mv home/deploy home/old && ln -s old home/deploy`,
 		"owner is now":          `echo next:x:1000:100::/:/bin/sh >>etc/passwd`,
@@ -171,6 +161,14 @@ func TestRemainingHome(t *testing.T) {
 			t.Errorf("got %v, want %q", err, reason)
 		}
 	}
+}
+
+func TestHomeThatTheUserNeverOwnedIsNoRemainder(t *testing.T) {
+	gone := User{Absent: true, RemoveHome: true}
+	h := newFragile(t)
+	h.must("chown 0 home/deploy")
+	h.interrupt(gone, "userdel", leaveHome)
+	h.wantNothing(gone)
 }
 
 func TestHomeOfAnotherUserIsNoRemainder(t *testing.T) {

@@ -18,9 +18,9 @@ import (
 // The UID and home directory cannot change while the user has running
 // processes: Plan returns a [BusyError].
 //
-// The next run finishes interrupted work on the home directory. To finish a
-// change of UID or Group, it briefly gives the user the old one again, so the
-// old UID must still be free, and the old group must exist.
+// To finish an interrupted change of UID or Group, the next run briefly gives the
+// user the old one again, so the old UID must still be free, and the old group
+// must exist. It fails for a new home that was only filled in part.
 type User struct {
 	Name string
 	UID  int64 // 0 means any; changing it updates only the files in the home directory
@@ -61,7 +61,7 @@ type User struct {
 	// RemoveHome also removes the home directory and mail spool. It has no
 	// effect if the user is already gone, unless this task removed the user and
 	// failed to remove the home. The next run then tries again, or fails if that
-	// is not safe, as for a directory that the user did not own.
+	// is not safe, as for a directory that has been replaced.
 	RemoveHome bool
 
 	etc string // empty means /etc

@@ -92,6 +92,14 @@ done <"${hrun_state:-/var/lib/hrun}"/user-1/deploy.group || exit
 ) || exit; fi
 [ -z "$former_group" ] || echo "$former_group"
 } &&
+if [ -e "${hrun_state:-/var/lib/hrun}"/user-1/deploy.creation ]; then (
+uid= gid= home=
+while IFS=: read -r name _ id group _ dir _ || [ -n "$name" ]; do
+	if [ "$name" = deploy ]; then uid=$id gid=$group home=$dir; break; fi
+done </etc/passwd || exit
+printf 'begun %s\n' "${hrun_state:-/var/lib/hrun}"/user-1/deploy.creation
+[ ! -d "$home" ] || printf 'partial %s\n' "$home"
+) fi &&
 if [ -n "$found" ] && { [ "$uid" != 1234 ] || [ -n "$former_uid" ] || [ "$home" != '/home/it'\''s $x' ]; }; then
 r=$(stat -L -c %d:%i /) || exit
 for s in $(grep -sl "^Uid:.*[[:space:]]$uid[[:space:]]" /proc/[0-9]*/status); do
