@@ -41,7 +41,7 @@ for file in ` + database + `config.dat ` + database + `passwords.dat; do
 	if [ -e "$file" ]; then files="$files $file"; fi
 done`
 	if a.Reconfigure {
-		s += "\n[ ! -e " + a.marker() + " ] || echo " + unfinished
+		s += "\n" + a.tellUnfinished()
 	}
 	if len(open) > 0 {
 		s += "\nexport asked=" + sh.Word(strings.Join(open, "\n")) + "\n" + records + " || exit"
@@ -60,7 +60,7 @@ fi`
 type known struct {
 	installed  bool
 	inTriggers bool              // installed, but for the processing of triggers
-	unfinished bool              // the marker exists
+	unfinished bool              // the marker lists one of the questions
 	answers    map[string]string // by question, what [Answer.known] compares
 }
 

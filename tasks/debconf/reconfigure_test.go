@@ -86,3 +86,13 @@ func TestAMarkerNeedsReconfigureAndThePackage(t *testing.T) {
 		t.Errorf("without Reconfigure %q, without the package %q", without, removed)
 	}
 }
+
+func TestAMarkerConcernsOnlyItsOwnQuestions(t *testing.T) {
+	other := Answers{Package: "asking", Answers: []Answer{{Question: "asking/other", Type: "string", Value: "big"}}}
+	h := stopped(t, "exit 1")
+	converge(t, h, other)
+	other.Reconfigure = true
+	if got := converge(t, h, other); got != "" {
+		t.Errorf("shows %q", got)
+	}
+}

@@ -71,10 +71,19 @@ func marked(subjects []string, aptGet sh.Script) sh.Script {
 mark "$@"
 ` + sh.Subshell(aptGet) + `
 status=$?
-[ "$status" != 0 ] || (cd ` + markers + ` && rm -f -- "$@") 2>/dev/null
+if [ "$status" = 0 ]; then (cd ` + markers + ` && rm -f -- "$@"); else ` + sh.Subshell(dropSound) + `; fi 2>/dev/null
 drop_finished
 exit "$status"`)
 }
+
+// dropSound leaves the failure to the subjects in $@ that are half done themselves, if there are any. The others may
+// be from a merged set, which must not fail ahead of the task that removes the cause.
+const dropSound = `find_half_done && cd ` + markers + ` || exit
+sound= blamed=
+for subject; do
+	if printf '%s\n' "$half_done" | sed 's/[: ].*//' | grep -qxF -e "${subject%%:*}"; then blamed=1; else sound="$sound $subject"; fi
+done
+[ -z "$blamed" ] || rm -f -- $sound`
 
 // finish configures what the transactions of the subjects have left. It goes by the states afterwards, because
 // dpkg also fails for packages that were broken before.

@@ -151,3 +151,21 @@ func TestARemovalNeedsNoRoomForMarkers(t *testing.T) {
 	h := indexed(t, "dash")
 	bring(t, squeezed(h, "-t", "tmpfs", "-o", "ro", "tmpfs", "/var/lib/hrun"), Set{Absent: []string{"cc"}})
 }
+
+func TestAFailedPackageDoesNotConcernAMergedSet(t *testing.T) {
+	h := debian(t, "dash")
+	h.Shell.Env = append(h.Shell.Env, "hrun_state=/var/lib/hrun")
+	debiantest.Publish(t, h, debiantest.Package{Name: "daemon", Version: "1", Scripts: map[string]string{"postinst": "#!/bin/sh\nexit 1\n"}})
+	sound := Set{Names: []string{"aa"}}
+	both, _ := sound.Merge(Set{Names: []string{"daemon"}})
+	if _, r := h.Apply(both); r.Status == 0 {
+		t.Fatal("the daemon is installed")
+	}
+	c, err := h.Plan(sound)
+	if err != nil || !c.Empty() {
+		t.Errorf("%s%v", taskstest.Differences(c), err)
+	}
+	if got := h.Run("ls " + markers).Stdout; got != "daemon\n" {
+		t.Errorf("the markers are %q", got)
+	}
+}

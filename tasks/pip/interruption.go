@@ -115,10 +115,10 @@ func (left interruption) isPipBroken() bool {
 	return left.command == "venv" || slices.Contains(left.partial, "pip")
 }
 
-// marked runs pip, and leaves the marker if that is killed. After a failure, or if it is from before, the marker stays while
-// anything is left to repair.
+// marked runs pip, and leaves the marker if that is killed. One from before stays while anything is left to repair. So does
+// a new one after a failure, but not for missing files: pip has put back those that it had removed.
 func (p Packages) marked(pip sh.Script) sh.Script {
-	return sh.Subshell(`marker=` + p.marker() + ` earlier= status=0
+	return sh.Subshell(`marker=` + p.marker() + ` earlier= left= status=0
 tidy() { cd / && ` + p.examine("tidy") + `; }
 if [ -e "$marker" ]; then
 	earlier=1
@@ -127,7 +127,13 @@ else
 	{ mkdir -p "${marker%/*}" && echo pip >"$marker"; } 2>/dev/null || :
 fi
 ` + pip + ` || status=$?
-[ $status -gt 128 ] || { [ "$earlier$status" != 0 ] && [ -e "$marker" ] && [ -n "$(tidy)" ]; } || rm -f "$marker"
+[ $status -le 128 ] || exit $status
+if [ -n "$earlier" ]; then
+	left=$(tidy)
+elif [ $status != 0 ] && [ -e "$marker" ]; then
+	left=$(tidy | sed '/^damaged /d')
+fi
+[ -n "$left" ] || rm -f "$marker"
 exit $status`)
 }
 

@@ -7,25 +7,36 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// creation is the marker of a home that useradd(8) may have filled only in part.
+// creation is the marker of a home that useradd(8) may have filled only in part. Its line is the path.
 const creation = "creation"
 
 // add runs useradd, under a marker if that also creates the home. Only a signal leaves the marker.
-func (m markers) add(useradd sh.Script, withHome bool) sh.Script {
-	if !withHome {
+// An empty home means that none is created.
+func (m markers) add(useradd sh.Script, home string) sh.Script {
+	if home == "" {
 		return sh.Lines(m.forget(), sh.Group(useradd))
 	}
-	return sh.Lines(m.forget(), sh.Subshell("marker="+m.path(creation)+` line=begun status=0
-`+sh.Subshell(mark)+` 2>/dev/null || :
+	return sh.Lines(m.forget(), sh.Subshell("marker="+m.path(creation)+" line="+sh.Word(home)+` status=0
+[ -e "$line" ] || `+sh.Subshell(mark)+` 2>/dev/null || :
 `+sh.Subshell(useradd)+` || status=$?
 [ $status -gt 128 ] || rm -f "$marker"
 exit $status`))
 }
 
+// newHome returns the home that a new user gets, or "" for none. It guesses /home; a wrong guess only makes the marker
+// count for nothing.
+func newHome(create bool, name, home string) string {
+	if !create {
+		return ""
+	}
+	return or(home, "/home/"+name)
+}
+
 // lookBegun prints "begun" and the marker if that exists, and "partial" and the home if that does too.
 func (m markers) lookBegun() sh.Script {
-	return "if [ -e " + m.path(creation) + " ]; then (\n" + m.readEntry() + `printf 'begun %s\n' ` + m.path(creation) + `
-[ ! -d "$home" ] || printf 'partial %s\n' "$home"
+	marker := m.path(creation)
+	return "if [ -e " + marker + " ]; then (\n" + m.readEntry() + `printf 'begun %s\n' ` + marker + `
+if [ -d "$home" ] && [ "$(cat ` + marker + `)" = "$home" ]; then printf 'partial %s\n' "$home"; fi
 ) fi`
 }
 
@@ -34,7 +45,7 @@ func (m markers) planBegun(c *tasks.Change, got string) error {
 	marker, home := printed(got, "begun"), printed(got, "partial")
 	if home != "" {
 		return fmt.Errorf("the creation of %s was interrupted, so it may lack files of the skeleton: "+
-			"remove it to have it created again, or remove %s to keep it as it is", home, marker)
+			"move it aside to have it created again, or remove %s to keep it as it is", home, marker)
 	}
 	if marker != "" && !c.Empty() {
 		c.Steps[0].Do = sh.Lines("rm -f "+m.path(creation), sh.Group(c.Steps[0].Do))

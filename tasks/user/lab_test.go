@@ -64,7 +64,7 @@ func TestLabUnfinishedWork(t *testing.T) {
 		},
 	} {
 		b.Apply(site{steps[0]})
-		b.Sh("box", "touch /var/lib/hrun/user-1/ann.creation")
+		b.Sh("box", "echo /home/ann >/var/lib/hrun/user-1/ann.creation")
 		_, err := b.Try(site{steps[0]})
 		if err == nil || !strings.Contains(err.Error(), "the creation of /home/ann was interrupted") {
 			t.Errorf("%+v: %v", steps[0], err)

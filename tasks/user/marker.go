@@ -50,8 +50,8 @@ while IFS=: read -r name _ id group _ dir _ || [ -n "$name" ]; do
 done ` + whole(m.etc)("passwd") + "\n"
 }
 
-// mark adds $line to the file $marker, unless it is there.
-const mark = `grep -qsxF -e "$line" "$marker" || { mkdir -p "${marker%/*}" && printf '%s\n' "$line" >>"$marker"; } || exit
+// mark adds $line to the file $marker, unless it is there, or the shell has no state directory.
+const mark = `[ -n "${hrun_stateless-}" ] || grep -qsxF -e "$line" "$marker" || { mkdir -p "${marker%/*}" && printf '%s\n' "$line" >>"$marker"; } || exit
 ` + atomicwrite.Sync + ` "$marker" "${marker%/*}" "${marker%/*/*}" 2>/dev/null || :
 `
 

@@ -134,6 +134,14 @@ func TestInterruptedNewHome(t *testing.T) {
 	h.finish(u)
 }
 
+func TestExistingHomeIsNeverPartial(t *testing.T) {
+	h := newFragile(t)
+	h.must("mkdir home/ours")
+	u := User{Name: "ours", Home: h.Root + "/home/ours", CreateHome: true}
+	h.interrupt(u, "useradd", `tool "$@"; exit 143`)
+	h.wantNothing(u)
+}
+
 // leaveHome is a userdel that cannot remove the home.
 const leaveHome = `tool deploy; exit 12`
 

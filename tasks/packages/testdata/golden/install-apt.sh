@@ -127,7 +127,13 @@ mark "$@"
 ( env 'DEBIAN_FRONTEND=noninteractive' 'APT_LISTCHANGES_FRONTEND=none' 'NEEDRESTART_MODE=l' apt-get -q -y -o 'DPkg::Lock::Timeout=2' -o 'Dpkg::Options::=--force-confdef' -o 'Dpkg::Options::=--force-confold' -o 'Dpkg::Use-Pty=0' install --install-recommends -- haproxy >&2
 )
 status=$?
-[ "$status" != 0 ] || (cd "$hrun_state"/dpkg-unfinished-1 && rm -f -- "$@") 2>/dev/null
+if [ "$status" = 0 ]; then (cd "$hrun_state"/dpkg-unfinished-1 && rm -f -- "$@"); else ( find_half_done && cd "$hrun_state"/dpkg-unfinished-1 || exit
+sound= blamed=
+for subject; do
+	if printf '%s\n' "$half_done" | sed 's/[: ].*//' | grep -qxF -e "${subject%%:*}"; then blamed=1; else sound="$sound $subject"; fi
+done
+[ -z "$blamed" ] || rm -f -- $sound
+); fi 2>/dev/null
 drop_finished
 exit "$status"
 )

@@ -98,7 +98,7 @@ while IFS=: read -r name _ id group _ dir _ || [ -n "$name" ]; do
 	if [ "$name" = deploy ]; then uid=$id gid=$group home=$dir; break; fi
 done </etc/passwd || exit
 printf 'begun %s\n' "${hrun_state:-/var/lib/hrun}"/user-1/deploy.creation
-[ ! -d "$home" ] || printf 'partial %s\n' "$home"
+if [ -d "$home" ] && [ "$(cat "${hrun_state:-/var/lib/hrun}"/user-1/deploy.creation)" = "$home" ]; then printf 'partial %s\n' "$home"; fi
 ) fi &&
 if [ -n "$found" ] && { [ "$uid" != 1234 ] || [ -n "$former_uid" ] || [ "$home" != '/home/it'\''s $x' ]; }; then
 r=$(stat -L -c %d:%i /) || exit
