@@ -32,17 +32,9 @@ var (
 	shopDatabase = postgresql.Database{Name: "shop", Owner: "shop"}
 )
 
-func keysOf(name string) openssh.AuthorizedKeys {
-	return openssh.AuthorizedKeys{User: name, Keys: []string{publicKey}}
-}
-
 func content(path string) file.Content     { return file.Content{Path: path, Body: "a=1\n"} }
 func directory(path string) file.Directory { return file.Directory{Path: path} }
 func install(names ...string) packages.Set { return packages.Set{Names: names} }
-
-func timer(name string) systemd.Timer {
-	return systemd.Timer{Name: name, OnCalendar: []string{"daily"}}
-}
 
 func ownedBy(name string) file.Content {
 	return file.Content{Path: "/etc/shop.conf", Owner: name + ":" + name}
@@ -104,7 +96,6 @@ func TestTaskBeforeWhatItNeeds(t *testing.T) {
 		{"/tmp/app.tar", []tasks.Task{archive.Extracted{Source: "/tmp/app.tar", Into: "/opt/app"}, content("/tmp/app.tar")}},
 		{"/srv/key", []tasks.Task{openssl.Certificate{Path: "/srv/cert", Key: "/srv/key", Names: []string{"a"}}, openssl.PrivateKey{Path: "/srv/key"}}},
 		{"/etc/systemd/system/app.service", []tasks.Task{dir, systemd.Running("app"), unit}},
-		{"/etc/systemd/system/app.service", []tasks.Task{timer("app"), unit}},
 	} {
 		want := " needs " + c.needs + ", which only the later " + c.tasks[len(c.tasks)-1].String() + " ("
 		why := applyAlone(t, inOrder(c.tasks...))
@@ -114,33 +105,10 @@ func TestTaskBeforeWhatItNeeds(t *testing.T) {
 	}
 }
 
-func TestTaskInAHomeThatIsNotCreated(t *testing.T) {
-	app := user.User{Name: "app"}
-	for _, c := range []struct {
-		home  string
-		tasks []tasks.Task
-	}{
-		{"/home/app", []tasks.Task{app, keysOf("app")}},
-		{"/home/app", []tasks.Task{app, keysOf("app"), directory("/home/app")}},
-		{"/home/app", []tasks.Task{app, content("/home/app/notes")}},
-		{"/home/app", []tasks.Task{app, directory("/home/app/.ssh")}},
-		{"/home/app", []tasks.Task{user.Account{Name: "app", NoHome: true}, keysOf("app")}},
-		{"/srv/app", []tasks.Task{user.User{Name: "app", Home: "/srv/app"}, keysOf("app")}},
-	} {
-		why := applyAlone(t, inOrder(c.tasks...))
-		if !strings.Contains(why, " needs "+c.home+", but user app (") {
-			t.Errorf("%v: the test ends with %q", c.tasks, why)
-		}
-	}
-}
-
-func TestHostsMayHaveTheHomeOrTheRole(t *testing.T) {
-	app := user.User{Name: "app"}
-	world := recipestest.Simulate(t, alone(t, inOrder(app, keysOf("app"), shopDatabase, shopRole)))
-	for _, task := range []sampledTask{app, shopRole} {
-		_, after := task.Sample()
-		world.Prints("a", task.String(), after)
-	}
+func TestHostsMayHaveTheRole(t *testing.T) {
+	world := recipestest.Simulate(t, alone(t, inOrder(shopDatabase, shopRole)))
+	_, after := shopRole.Sample()
+	world.Prints("a", shopRole.String(), after)
 	world.Apply()
 	recipestest.SimulateAfter(t, alone(t, inOrder(shopDatabase)), alone(t, inOrder(postgresql.Database{Name: "other", Owner: "shop"}, shopRole))).Apply()
 }
@@ -155,19 +123,6 @@ func TestWrongOrderNamesBothLines(t *testing.T) {
 	if lines == nil || lines[1] == lines[2] {
 		t.Errorf("the test ends with %q", why)
 	}
-}
-
-func TestTimerOfAPreinstalledService(t *testing.T) {
-	service := unitFile("certbot.service")
-	role := inOrder(timer("certbot"), service)
-	why := applyAlone(t, role)
-	if !strings.Contains(why, "World.Prints") {
-		t.Errorf("the test ends with %q", why)
-	}
-	world := recipestest.Simulate(t, alone(t, role))
-	_, after := service.Sample()
-	world.Prints("a", service.String(), after)
-	world.Apply()
 }
 
 type sampledTask interface {
@@ -185,39 +140,34 @@ func (readsUser) Effects(string) tasks.Effects {
 func TestOrdersThatMayWork(t *testing.T) {
 	app, dir, conf := user.User{Name: "app", CreateHome: true}, directory("/srv/app"), content("/srv/app/conf")
 	for name, role := range map[string]func(*recipes.Host){
-		"right order":            inOrder(user.Group{Name: "app"}, user.User{Name: "app", Group: "app"}, dir, conf, ownedBy("app")),
-		"nothing creates it":     inOrder(conf, ownedBy("app")),
-		"account of a package":   inOrder(install("postgresql"), ownedBy("postgres"), user.User{Name: "postgres", Shell: "/bin/bash"}),
-		"directory of a package": inOrder(install("nginx-light"), content("/etc/nginx/conf.d/a"), directory("/etc/nginx")),
-		"seeded package":         inOrder(directory("/etc/nginx"), content("/etc/nginx/nginx.conf"), install("nginx")),
-		"standard package":       inOrder(content("/etc/chrony/conf.d/a.conf"), install("chrony")),
-		"script":                 inOrder(command.Run{Name: "install", Script: "./install"}, conf, ownedBy("app"), dir, app),
-		"service":                inOrder(content("/etc/a"), systemd.Running("app"), content("/var/lib/app/a"), directory("/var/lib/app")),
-		"mount":                  inOrder(mount.Mount{Path: "/srv/app", Source: "/dev/sdb", Type: "ext4"}, conf, dir),
-		"virtualenv":             inOrder(pip.Packages{Names: []string{"a"}, Virtualenv: "/srv/app/venv"}, conf, dir),
-		"archive":                inOrder(archive.Extracted{Source: "/tmp/a.tar", Into: "/srv/app"}, content("/srv/app/etc/a"), directory("/srv/app/etc")),
-		"tree":                   inOrder(file.Tree{Path: "/srv/app", Entries: []file.Entry{{Name: "etc/a"}}}, content("/srv/app/etc/b"), directory("/srv/app/etc")),
-		"parents":                inOrder(file.Directory{Path: "/srv/app/log", Parents: true}, conf, dir),
-		"edit with parents":      inOrder(file.EditLine{Path: "/srv/app/env", Line: "a", Create: true}, conf, dir),
-		"drop-in":                inOrder(systemd.DropIn{Unit: "app.service", Name: "a", Body: "[Unit]\n"}, directory("/etc/systemd/system/app.service.d")),
-		"home":                   inOrder(user.User{Name: "app", Home: "/srv/app/home", CreateHome: true}, conf, dir),
-		"home of an account":     inOrder(user.Account{Name: "app"}, content("/home/app/a"), directory("/home/app")),
-		"skeleton":               inOrder(app, file.Line{Path: "/home/app/.bashrc", Line: "a"}, file.Content{Path: "/home/app/.bashrc", IfAbsent: true}),
-		"keys":                   inOrder(app, openssh.AuthorizedKeys{User: "app", Keys: []string{publicKey}}, content("/home/app/.ssh/config"), directory("/home/app/.ssh")),
-		"timer last":             inOrder(unitFile("app.service"), timer("app")),
-		"timer of a package":     inOrder(install("certbot"), timer("certbot"), unitFile("certbot.service")),
-		"standard timer":         inOrder(timer("logrotate"), unitFile("logrotate.service")),
-		"timer of e2fsprogs":     inOrder(timer("e2scrub_all"), unitFile("e2scrub_all.service")),
-		"timer of a template":    inOrder(unitFile("app@.service"), timer("app@a"), unitFile("app@a.service")),
-		"timer removed":          inOrder(systemd.Timer{Name: "app", Absent: true}, unitFile("app.service")),
-		"overridden service":     inOrder(content("/usr/lib/systemd/system/app.service"), timer("app"), unitFile("app.service")),
-		"link first":             inOrder(file.Link{Path: "/srv/current", Target: "/srv/app"}, dir),
-		"through a link":         inOrder(dir, file.Link{Path: "/srv/current", Target: "app"}, directory("/srv/current/etc"), content("/srv/app/etc/a"), directory("/srv/app/etc")),
-		"removal first":          inOrder(file.Absent{Path: "/srv/app/old"}, file.Line{Path: "/srv/app/env", Line: "a", Absent: true}, dir),
-		"read first":             inOrder(file.Stat{Path: "/srv/app/conf"}, dir, conf),
-		"guard first":            inOrder(command.Command{Name: "a", Script: "true", Unless: "test -e /srv/app/conf"}, dir, conf),
-		"standard account":       inOrder(ownedBy("www-data"), user.User{Name: "www-data", Shell: "/bin/sh"}),
-		"standard group":         inOrder(user.User{Name: "app", Groups: user.Membership{Names: []string{"wheel"}}}, user.Group{Name: "wheel"}),
+		"right order":                     inOrder(user.Group{Name: "app"}, user.User{Name: "app", Group: "app"}, dir, conf, ownedBy("app")),
+		"nothing creates it":              inOrder(conf, ownedBy("app")),
+		"account of a package":            inOrder(install("postgresql"), ownedBy("postgres"), user.User{Name: "postgres", Shell: "/bin/bash"}),
+		"directory of a package":          inOrder(install("nginx-light"), content("/etc/nginx/conf.d/a"), directory("/etc/nginx")),
+		"seeded package":                  inOrder(directory("/etc/nginx"), content("/etc/nginx/nginx.conf"), install("nginx")),
+		"standard package":                inOrder(content("/etc/chrony/conf.d/a.conf"), install("chrony")),
+		"script":                          inOrder(command.Run{Name: "install", Script: "./install"}, conf, ownedBy("app"), dir, app),
+		"service":                         inOrder(content("/etc/a"), systemd.Running("app"), content("/var/lib/app/a"), directory("/var/lib/app")),
+		"mount":                           inOrder(mount.Mount{Path: "/srv/app", Source: "/dev/sdb", Type: "ext4"}, conf, dir),
+		"virtualenv":                      inOrder(pip.Packages{Names: []string{"a"}, Virtualenv: "/srv/app/venv"}, conf, dir),
+		"archive":                         inOrder(archive.Extracted{Source: "/tmp/a.tar", Into: "/srv/app"}, content("/srv/app/etc/a"), directory("/srv/app/etc")),
+		"tree":                            inOrder(file.Tree{Path: "/srv/app", Entries: []file.Entry{{Name: "etc/a"}}}, content("/srv/app/etc/b"), directory("/srv/app/etc")),
+		"parents":                         inOrder(file.Directory{Path: "/srv/app/log", Parents: true}, conf, dir),
+		"edit with parents":               inOrder(file.EditLine{Path: "/srv/app/env", Line: "a", Create: true}, conf, dir),
+		"drop-in":                         inOrder(systemd.DropIn{Unit: "app.service", Name: "a", Body: "[Unit]\n"}, directory("/etc/systemd/system/app.service.d")),
+		"home":                            inOrder(user.User{Name: "app", Home: "/srv/app/home", CreateHome: true}, conf, dir),
+		"home of an account":              inOrder(user.Account{Name: "app"}, content("/home/app/a"), directory("/home/app")),
+		"skeleton":                        inOrder(app, file.Line{Path: "/home/app/.bashrc", Line: "a"}, file.Content{Path: "/home/app/.bashrc", IfAbsent: true}),
+		"keys":                            inOrder(app, openssh.AuthorizedKeys{User: "app", Keys: []string{publicKey}}, content("/home/app/.ssh/config"), directory("/home/app/.ssh")),
+		"timer of a preinstalled service": inOrder(systemd.Timer{Name: "certbot", OnCalendar: []string{"daily"}}, unitFile("certbot.service")),
+		"keys of an existing user":        inOrder(user.User{Name: "deploy"}, openssh.AuthorizedKeys{User: "deploy", Keys: []string{publicKey}}),
+		"link first":                      inOrder(file.Link{Path: "/srv/current", Target: "/srv/app"}, dir),
+		"through a link":                  inOrder(dir, file.Link{Path: "/srv/current", Target: "app"}, directory("/srv/current/etc"), content("/srv/app/etc/a"), directory("/srv/app/etc")),
+		"removal first":                   inOrder(file.Absent{Path: "/srv/app/old"}, file.Line{Path: "/srv/app/env", Line: "a", Absent: true}, dir),
+		"read first":                      inOrder(file.Stat{Path: "/srv/app/conf"}, dir, conf),
+		"guard first":                     inOrder(command.Command{Name: "a", Script: "true", Unless: "test -e /srv/app/conf"}, dir, conf),
+		"standard account":                inOrder(ownedBy("www-data"), user.User{Name: "www-data", Shell: "/bin/sh"}),
+		"standard group":                  inOrder(user.User{Name: "app", Groups: user.Membership{Names: []string{"wheel"}}}, user.Group{Name: "wheel"}),
 		"standard directories": inOrder(content("/etc/sudoers.d/a"), content("/etc/apt/keyrings/a"), content("/usr/local/bin/a"), content("/root/.ssh/config"), content("/opt/a"),
 			directory("/etc/sudoers.d"), directory("/etc/apt/keyrings"), directory("/usr/local/bin"), directory("/root/.ssh"), directory("/opt")),
 		"file in /etc":             inOrder(file.Line{Path: "/etc/vconsole.conf", Line: "a"}, file.Content{Path: "/etc/vconsole.conf", IfAbsent: true}),
@@ -239,16 +189,6 @@ func TestOrdersThatMayWork(t *testing.T) {
 		"role on another port":     inOrder(shopDatabase, postgresql.Role{Name: "shop", Login: postgresql.Login{Defaults: map[string]string{"PGPORT": "5433"}}}),
 		"owner on another port":    inOrder(postgresql.Database{Name: "shop", Owner: "shop", Login: postgresql.Login{Parameters: map[string]string{"port": "5433"}}}, shopRole),
 		"role by another login":    inOrder(postgresql.Role{Name: "shop", Login: postgresql.Login{Port: 5432}}, shopDatabase, shopRole),
-		"home by hand":             inOrder(user.User{Name: "app"}, directory("/home/app"), keysOf("app"), content("/home/app/a")),
-		"home as a parent":         inOrder(user.User{Name: "app"}, file.Directory{Path: "/home/app/a", Parents: true}, keysOf("app")),
-		"home in a second task":    inOrder(user.User{Name: "app"}, app, keysOf("app")),
-		"home elsewhere":           inOrder(user.User{Name: "app"}, user.User{Name: "app", Home: "/srv/app", CreateHome: true}, keysOf("app")),
-		"home before the user":     inOrder(dir, user.User{Name: "app", Home: "/srv/app"}, keysOf("app"), conf),
-		"home of a script":         inOrder(user.User{Name: "app"}, command.Run{Name: "home", Script: "mkhomedir_helper app"}, keysOf("app")),
-		"home of a package":        inOrder(install("jenkins"), user.User{Name: "jenkins"}, keysOf("jenkins")),
-		"home of a standard user":  inOrder(user.User{Name: "ubuntu"}, keysOf("ubuntu"), user.User{Name: "root"}, keysOf("root")),
-		"standard home":            inOrder(user.User{Name: "app", Home: "/var/www"}, content("/var/www/a")),
-		"no keys without a home":   inOrder(user.User{Name: "app"}, openssh.AuthorizedKeys{User: "app", Exclusive: true}),
 		"ignored": func(h *recipes.Host) {
 			h.Task(conf).IgnoreFailure()
 			h.Do(dir)

@@ -31,9 +31,8 @@ func (w *World) Check() string {
 // Use [World.Then] to say what its probe prints instead.
 //
 // The test fails if a task needs an account, a path or a PostgreSQL role that only a later task
-// creates, or the home of a user that was created without one. It passes if a new system has that, or
-// an earlier package, script or service may have made it. If your hosts have it from the start,
-// pass the "after" sample of the task that creates it, or the user, to [World.Prints].
+// creates. It passes if a new system has that, or an earlier package, script or service may have
+// made it. If your hosts have it from the start, pass the later task's "after" sample to [World.Prints].
 // The test also fails if a git.Checkout clones into a directory in which an earlier task has
 // created something; for hosts that have the checkout, pass its sample.
 //

@@ -118,3 +118,25 @@ func TestSoakInterruptedPip(t *testing.T) {
 		}
 	}
 }
+
+func TestSoakInterruptedPipOfAUser(t *testing.T) {
+	h := taskstest.NewHost(t, "dash", nil)
+	wheel(t, h.Root, "lib", "1.0", "")
+	taskstest.Files(map[string]string{"/hook/sitecustomize.py": killPip})(t, h.Root)
+	env := append(h.Shell.Env, "PYTHONPATH="+h.Root+"/hook", "PYTHONUSERBASE="+h.Root+"/user", "hrun_state="+h.Root+"/state")
+	p := Packages{
+		Names: []string{"lib"}, Python: "/usr/bin/python3",
+		Options: []string{"--user", "--break-system-packages", "--no-index", "--no-cache-dir", "--find-links", h.Root},
+	}
+	h.Shell.Env = append(slices.Clip(env), "KILL_AT=site-packages/__pycache__/lib")
+	if _, r := h.Apply(p); r.Status != 137 {
+		t.Fatalf("not killed: %+v", r)
+	}
+	h.Shell.Env = env
+	if _, r := h.Apply(p); r.Err() != nil {
+		t.Fatal(r.Err())
+	}
+	if h.Run(`test -e "$ROOT/user/bin/lib" && ! test -e `+p.marker()).Err() != nil {
+		t.Error("the script is missing, or the marker is left")
+	}
+}

@@ -124,7 +124,7 @@ func (a Account) Plan(got string) (tasks.Change, error) {
 	case a.Absent && left != "":
 		return a.markers().planRemains(got)
 	case !c.Empty() && c.Steps[0].Field == "user":
-		c.Steps[0].Do = a.markers().add(c.Steps[0].Do, newHome(!a.NoHome, a.Name, a.Home))
+		c.Steps[0].Do = a.markers().add(c.Steps[0].Do, !a.NoHome, a.Home)
 	default:
 		a.markers().planOwners(&c, got)
 		err = a.markers().planBegun(&c, got)

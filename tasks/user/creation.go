@@ -11,25 +11,27 @@ import (
 const creation = "creation"
 
 // add runs useradd, under a marker if that also creates the home. Only a signal leaves the marker.
-// An empty home means that none is created.
-func (m markers) add(useradd sh.Script, home string) sh.Script {
-	if home == "" {
+// An empty home means the default one.
+func (m markers) add(useradd sh.Script, createsHome bool, home string) sh.Script {
+	if !createsHome {
 		return sh.Lines(m.forget(), sh.Group(useradd))
 	}
-	return sh.Lines(m.forget(), sh.Subshell("marker="+m.path(creation)+" line="+sh.Word(home)+` status=0
+	return sh.Lines(m.forget(), sh.Subshell(m.findNewHome(home)+"marker="+m.path(creation)+` status=0
 [ -e "$line" ] || `+sh.Subshell(mark)+` 2>/dev/null || :
 `+sh.Subshell(useradd)+` || status=$?
 [ $status -gt 128 ] || rm -f "$marker"
 exit $status`))
 }
 
-// newHome returns the home that a new user gets, or "" for none. It guesses /home; a wrong guess only makes the marker
-// count for nothing.
-func newHome(create bool, name, home string) string {
-	if !create {
-		return ""
+// findNewHome sets $line to the home that useradd(8) will create.
+func (m markers) findNewHome(home string) sh.Script {
+	if home != "" {
+		return "line=" + sh.Word(home) + "\n"
 	}
-	return or(home, "/home/"+name)
+	defaults := sh.Word(below(m.etc, "default/useradd"))
+	return `base=
+if [ -r ` + defaults + ` ]; then base=$(sed -n 's/^HOME=//p' ` + defaults + ` | tail -n 1); fi
+line=${base:-/home}/` + sh.Word(m.user) + "\n"
 }
 
 // lookBegun prints "begun" and the marker if that exists, and "partial" and the home if that does too.

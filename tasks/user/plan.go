@@ -35,7 +35,7 @@ func (u User) Plan(got string) (c tasks.Change, err error) {
 		u.change(&c, now)
 		u.markers().planOwners(&c, got)
 	} else {
-		c.Differ("user", "absent", u.describe(), u.markers().add(u.add(now), newHome(u.CreateHome, u.Name, u.Home)))
+		c.Differ("user", "absent", u.describe(), u.markers().add(u.add(now), u.CreateHome, u.Home))
 	}
 	u.planPassword(&c, now)
 	err = u.markers().planBegun(&c, got)

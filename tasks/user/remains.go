@@ -29,7 +29,8 @@ exit $status`
 }
 
 // lookRemains prints "remains", the inode and the path of a home that has outlasted its user, and
-// "kept" with a reason if it is not safe to remove. An empty mount point, or a directory that is now a user's home, is no remainder.
+// "kept" with a reason if it is not safe to remove.
+// It ignores an empty mount point, and a directory that is now another user's home.
 func (m markers) lookRemains() sh.Script {
 	return "if [ -e " + m.path(removal) + " ]; then (\n" + m.readEntry() + `[ -z "$uid" ] || exit 0
 marker=` + m.path(removal) + `

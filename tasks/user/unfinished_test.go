@@ -134,6 +134,17 @@ func TestInterruptedNewHome(t *testing.T) {
 	h.finish(u)
 }
 
+func TestInterruptedNewHomeBelowAnotherBase(t *testing.T) {
+	h := newFragile(t)
+	h.must(`mkdir -p etc/default base && echo "HOME=$ROOT/base" >etc/default/useradd`)
+	u := User{Name: "ours", CreateHome: true}
+	h.interrupt(u, "useradd", `tool "$@"; exit 143`)
+	_, err := h.Plan(h.own(u))
+	if err == nil || !strings.Contains(err.Error(), "/base/ours was interrupted") {
+		t.Errorf("got %v", err)
+	}
+}
+
 func TestExistingHomeIsNeverPartial(t *testing.T) {
 	h := newFragile(t)
 	h.must("mkdir home/ours")

@@ -106,8 +106,8 @@ func isOneShot(properties map[string]string) bool {
 	return properties["Type"] == "oneshot" && properties["RemainAfterExit"] != "yes"
 }
 
-// mayBeJob reports whether a unit may end by itself once its work is done. The type of a plain one does not
-// tell, but it is safe to start again if systemd does so anyway, after it has ended or at boot.
+// mayBeJob reports whether a unit may exit once its work is done. A simple service can be a job or a daemon.
+// It counts as a daemon if systemd would start it again anyway, either when it exits or at boot.
 func mayBeJob(properties map[string]string) bool {
 	isPlain := slices.Contains([]string{"simple", "exec", "idle"}, properties["Type"]) && properties["RemainAfterExit"] != "yes"
 	startsAgain := slices.Contains([]string{"always", "on-success"}, properties["Restart"]) || properties["UnitFileState"] == "enabled"

@@ -48,7 +48,7 @@ func (o *occupants) note(d declaration, created bool) {
 	name := d.plainPath()
 	switch {
 	case o.unknown:
-	case created && d.altersAccounts(): // a new home is no repository
+	case created && d.altersAccounts(): // a new home does not contain a repository
 	case name == "" || strings.Contains(name+"/", "/.git/"):
 		o.assume(d)
 	case created && !d.step.MayFail:

@@ -14,11 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
-	"github.com/hrun-dev/hrun/tasks/systemd"
 )
-
-// unitDirectory is where a [systemd.UnitFile] writes.
-const unitDirectory = "/etc/systemd/system"
 
 // declaration is what a step says about its effects on a new host.
 type declaration struct {
@@ -78,20 +74,16 @@ func (d declaration) uses() []effect.Resource {
 	return named(slices.Concat(d.Reads, d.Alters, d.surroundings()))
 }
 
-// surroundings returns the user and the directory that the step runs in, or the service of its timer. No task declares those.
+// surroundings returns the user and the directory that the step runs in. No task declares those.
 func (d declaration) surroundings() []effect.Resource {
-	var user, dir, service string
+	var user, dir string
 	switch c := d.step.Task.(type) {
 	case command.Command:
 		user, dir = c.User, c.Directory
 	case command.Run:
 		user, dir = c.User, c.Directory
-	case systemd.Timer:
-		if c.Command == "" && !c.Absent && !strings.Contains(c.Name, "@") { // an instance may have a template
-			service = path.Join(unitDirectory, c.Name+".service")
-		}
 	}
-	return named(append(effect.User.Of(d.step.User, user), effect.Path.Of(dir, service)...))
+	return named(append(effect.User.Of(d.step.User, user), effect.Path.Of(dir)...))
 }
 
 // isOpaque reports whether the task may create accounts or paths that it does not name.

@@ -2,7 +2,7 @@
 //
 // It follows a simulated run, and does not know what the real host has. So it reports an account or a path only if
 // a later task creates it, no common system comes with it, and nothing that ran earlier may have made it.
-// The same goes for the home of a user that the run has created without one, and for PostgreSQL's roles.
+// The same goes for PostgreSQL's roles.
 // It also finds a checkout into a directory that an earlier task has put something into.
 package firstrun
 
@@ -36,7 +36,6 @@ type Machine struct {
 	links   map[string]bool           // those of them that may lead elsewhere
 	unknown bool                      // anything may exist by now
 
-	homeless  []homelessUser
 	roles     roles
 	occupants occupants
 }
@@ -92,21 +91,18 @@ func (m *Machine) Unchanged(s *Step) {
 }
 
 // Changed notes a step that has made a change. It returns an error if that has created something too late,
-// has needed a home that is missing, or has cloned into an occupied directory.
+// or has cloned into an occupied directory.
 func (m *Machine) Changed(s *Step, created bool) error {
 	d := declare(s)
 	made := d.packageDirectories()
 	if created {
 		made = append(made, d.alters()...)
 	}
-	err := cmp.Or(m.findEarlyUse(d, made), m.findMissingHome(d), m.roles.findEarlyUse(d, created), m.occupants.findObstacle(s, created))
+	err := cmp.Or(m.findEarlyUse(d, made), m.roles.findEarlyUse(d, created), m.occupants.findObstacle(s, created))
 	m.roles.note(d, s)
 	_, isPip := s.Task.(pip.Packages) // its sample has the virtualenv already
 	m.occupants.note(d, created || isPip)
 	if !m.unknown {
-		if created {
-			m.noteHomeless(s)
-		}
 		m.use(d.uses(), s)
 		m.alter(d)
 	}
@@ -139,12 +135,8 @@ func (m *Machine) claim(r effect.Resource, s *Step) {
 // alter notes what a task may have created besides the accounts and paths that it names.
 func (m *Machine) alter(d declaration) {
 	m.unknown = m.unknown || d.isOpaque()
-	m.forgetHomeless(d)
 	for _, name := range d.files {
 		m.unknown = m.unknown || isWithin(path.Dir(name), m.links)
-		if path.Ext(name) == ".service" { // systemd has several directories, so a later file may only override this one
-			m.use(effect.Path.Of(path.Join(unitDirectory, path.Base(name))), nil)
-		}
 		switch {
 		case d.altersAccounts():
 			m.filled[name+"/bin"] = true // some systems have that in /etc/skel

@@ -23,19 +23,19 @@ const standardNames = `
 account acpi aliases alternatives amazon anacron apk apparmor apport apt audisp audit authselect autofs aws backups bash
 bin binfmt bluetooth boot btmp byobu ca cache cgi chkconfig chrony cifs cloud cni cockpit conf console containers crash
 cron crontabs crypto cryptsetup data db dbus dconf debconf debuginfod default depmod dev dhclient dhcp dhcpcd dkms dmesg
-dnf dpkg dracut e2scrub_all.service ec efi emacs empty environment etc exports faillog firewalld fonts fstrim ftp fwupd
-games gcrypt getty gnupg gnutls google groff grub gss gssproxy home host hosts htdocs html http ifplugd include info
-init initramfs insserv iproute iptables iscsi issue java journal kdump kerberos kernel keys keyutils krb landscape
-lastlog ld ldap ldconfig lib libaudit libblockdev libexec libibverbs libnl libreport libssh local locale lock log
-logcheck login logrotate logwatch lost lvm lxd machines mail man mdadm mdev media messages microcode misc mkinitcpio
-mkinitfs mnt modprobe modules motd multi multipath nat needrestart netplan network networkd networking networkmanager
-newt nftables nis nss ntp ntpsec oci openldap openrc opt oracle os pacman pam periodic perl pkcs pki plymouth pm polkit
-pollinate popt postfix ppp preserve private proc profile python qemu rc remote request rescue resolvconf rhel rhsm root
-rpm rsyslog run runit runlevels rwtab sa samba sasl sbin scl secure security selinux sensors serial setroubleshoot sgml
-share shells skel smartmontools snap snapd sockets sos spool src srv ssh sshd ssl sssd statetab sudo sudoers sys
-sysconfig sysctl sysinit syslog sysstat systemd sysusers terminfo tftp tftpboot thermald timers tmp tmpfiles tpm tuned
-ubuntu ucf udev udhcpc udisks ufw unattended unbound update upower usb user usr var vim vmware waagent wicked wpa wtmp
-www x xattr xdg xinetd xml yast yp yum zsh zypp`
+dnf dpkg dracut ec efi emacs empty environment etc exports faillog firewalld fonts fstrim ftp fwupd games gcrypt getty
+gnupg gnutls google groff grub gss gssproxy home host hosts htdocs html http ifplugd include info init initramfs insserv
+iproute iptables iscsi issue java journal kdump kerberos kernel keys keyutils krb landscape lastlog ld ldap ldconfig lib
+libaudit libblockdev libexec libibverbs libnl libreport libssh local locale lock log logcheck login logrotate logwatch
+lost lvm lxd machines mail man mdadm mdev media messages microcode misc mkinitcpio mkinitfs mnt modprobe modules motd
+multi multipath nat needrestart netplan network networkd networking networkmanager newt nftables nis nss ntp ntpsec oci
+openldap openrc opt oracle os pacman pam periodic perl pkcs pki plymouth pm polkit pollinate popt postfix ppp preserve
+private proc profile python qemu rc remote request rescue resolvconf rhel rhsm root rpm rsyslog run runit runlevels
+rwtab sa samba sasl sbin scl secure security selinux sensors serial setroubleshoot sgml share shells skel smartmontools
+snap snapd sockets sos spool src srv ssh sshd ssl sssd statetab sudo sudoers sys sysconfig sysctl sysinit syslog sysstat
+systemd sysusers terminfo tftp tftpboot thermald timers tmp tmpfiles tpm tuned ubuntu ucf udev udhcpc udisks ufw
+unattended unbound update upower usb user usr var vim vmware waagent wicked wpa wtmp www x xattr xdg xinetd xml yast yp
+yum zsh zypp`
 
 // isStandardAccount also accepts a number, and a name such as "_apt".
 func isStandardAccount(name string) bool { return isListed(name, standardAccounts) }
