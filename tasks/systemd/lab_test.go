@@ -73,6 +73,15 @@ echo good | tee /etc/db-main >/etc/db-extra && systemctl daemon-reload && system
 	t.Run("parts", b.testParts)
 	t.Run("part that ends", b.testPartThatEnds)
 	t.Run("timers", b.testTimers)
+	t.Run("impossible states", b.testImpossibleStates)
+}
+
+// testImpossibleStates has the failures that a simulation predicts from a unit's file.
+func (b box) testImpossibleStates(t *testing.T) {
+	static := systemd.UnitFile{Name: "static.service", Body: "[Service]\nExecStart=/bin/sleep infinity\n"}
+	b.fails(t, do(static, systemd.Running("static")), "no [Install] section")
+	job := systemd.UnitFile{Name: "once.service", Body: "[Service]\nType=oneshot\nExecStart=/bin/true\n"}
+	b.fails(t, do(job, systemd.Unit{Name: "once", State: systemd.Started}), "inactive")
 }
 
 func (b box) testParts(t *testing.T) {

@@ -95,5 +95,5 @@ func (o *occupants) knows(dir string) bool {
 	if o.unknown || top == "" || o.hasPackages && !isForSites(path.Dir(top)) {
 		return false
 	}
-	return !slices.ContainsFunc(o.unsure, func(name string) bool { return subpath.Within(name, dir) || subpath.Within(dir, name) })
+	return !slices.ContainsFunc(o.unsure, func(name string) bool { return mayReach(name, dir) })
 }

@@ -101,6 +101,12 @@ func (d declaration) isOpaque() bool {
 	})
 }
 
+// mayDoAnything reports whether the task is a script, or not one of hrun's own.
+func (d declaration) mayDoAnything() bool {
+	isScript := slices.ContainsFunc(d.Alters, func(r effect.Resource) bool { return r.Kind == effect.Anything || r.Kind == effect.Undeclared })
+	return isScript || !IsBuiltIn(d.step.Task)
+}
+
 func (d declaration) altersAccounts() bool { return slices.ContainsFunc(d.Alters, isAccount) }
 
 // isDirectory reports whether the task makes a directory, and puts nothing into it.

@@ -3,7 +3,8 @@
 // It follows a simulated run, and does not know what the real host has. So it reports an account or a path only if
 // a later task creates it, no common system comes with it, and nothing that ran earlier may have made it.
 // The same goes for PostgreSQL's roles.
-// It also finds a checkout into a directory that an earlier task has put something into.
+// It also finds a checkout into a directory that an earlier task has put something into, and a unit whose own
+// file keeps it from being enabled or started.
 package firstrun
 
 import (
@@ -38,20 +39,24 @@ type Machine struct {
 
 	roles     roles
 	occupants occupants
+	units     units
 }
 
 // New returns a machine that has the accounts of a new system, and those given.
 func New(logins ...string) *Machine {
-	m := &Machine{first: map[effect.Resource]*Step{}, filled: map[string]bool{}, links: map[string]bool{}, roles: roles{first: map[string]*Step{}}}
+	m := &Machine{
+		first: map[effect.Resource]*Step{}, filled: map[string]bool{}, links: map[string]bool{},
+		roles: roles{first: map[string]*Step{}}, units: units{files: map[string]unitFile{}},
+	}
 	for _, name := range logins {
 		m.use(slices.Concat(effect.User.Of(name), effect.Group.Of(name), effect.Path.Of("/home/"+name)), nil)
 	}
 	return m
 }
 
-// AssumeAnything notes that from now on, any account, path and role may exist.
+// AssumeAnything notes that from now on, any account, path, role and unit may exist.
 func (m *Machine) AssumeAnything() {
-	m.unknown, m.roles.unknown, m.occupants.unknown = true, true, true
+	m.unknown, m.roles.unknown, m.occupants.unknown, m.units.unknown = true, true, true, true
 }
 
 // MayHaveAnything reports whether the machine has had a change whose result is not known.
@@ -62,6 +67,7 @@ func (m *Machine) Assume(task tasks.Task) {
 	d := declare(&Step{Task: task})
 	m.roles.assume(d)
 	m.occupants.assume(d)
+	m.units.assume(d)
 	for _, r := range d.uses() {
 		delete(m.first, r)
 	}
@@ -74,12 +80,13 @@ func (m *Machine) Assume(task tasks.Task) {
 
 // Unchanged notes a step that was in sync, or has failed.
 func (m *Machine) Unchanged(s *Step) {
-	if m.unknown && m.roles.unknown && m.occupants.unknown {
+	if m.unknown && m.roles.unknown && m.occupants.unknown && m.units.unknown {
 		return
 	}
 	d := declare(s)
 	m.roles.note(d, nil)
 	m.occupants.note(d, false)
+	m.units.note(d, false)
 	if m.unknown {
 		return
 	}
@@ -91,15 +98,16 @@ func (m *Machine) Unchanged(s *Step) {
 }
 
 // Changed notes a step that has made a change. It returns an error if that has created something too late,
-// or has cloned into an occupied directory.
+// has cloned into an occupied directory, or has given a unit a state that it cannot have.
 func (m *Machine) Changed(s *Step, created bool) error {
 	d := declare(s)
 	made := d.packageDirectories()
 	if created {
 		made = append(made, d.alters()...)
 	}
-	err := cmp.Or(m.findEarlyUse(d, made), m.roles.findEarlyUse(d, created), m.occupants.findObstacle(s, created))
+	err := cmp.Or(m.findEarlyUse(d, made), m.roles.findEarlyUse(d, created), m.occupants.findObstacle(s, created), m.units.findImpossibleState(s))
 	m.roles.note(d, s)
+	m.units.note(d, created)
 	_, isPip := s.Task.(pip.Packages) // its sample has the virtualenv already
 	m.occupants.note(d, created || isPip)
 	if !m.unknown {

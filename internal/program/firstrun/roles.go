@@ -100,9 +100,8 @@ func (d declaration) roles() (all []postgresql.Role) {
 	return all
 }
 
-// mayCreateRoles reports whether the task may create roles that it does not name. Only hrun's own are known not to.
+// mayCreateRoles reports whether the task may create roles that it does not name.
 func (d declaration) mayCreateRoles() bool {
 	_, isStatement := d.step.Task.(postgresql.Statement)
-	isScript := slices.ContainsFunc(d.Alters, func(r effect.Resource) bool { return r.Kind == effect.Anything || r.Kind == effect.Undeclared })
-	return isStatement || isScript || !IsBuiltIn(d.step.Task)
+	return isStatement || d.mayDoAnything()
 }
