@@ -116,7 +116,7 @@ func (w *World) applied(host string, s *program.Step, namesakes []place) {
 		if !hasSample(done.task) {
 			continue
 		}
-		_, left := sampleOf(done.task)
+		left := w.leftBy(done.at, done.task)
 		seen := map[at]bool{} // many tasks of one name may share a probe
 		for _, p := range w.work()[key] {
 			isEdited := !slices.ContainsFunc(namesakes, func(old place) bool { return old.at == p.at && reflect.DeepEqual(old.task, p.task) })
@@ -131,6 +131,20 @@ func (w *World) applied(host string, s *program.Step, namesakes []place) {
 			}
 		}
 	}
+}
+
+// leftBy returns what the probe prints after a task of an earlier play. One that a namesake has satisfied changes nothing.
+func (w *World) leftBy(where at, t tasks.Task) string {
+	isNamesake := func(o ownOutput) bool { return o.name == t.String() }
+	if slices.ContainsFunc(w.prints[where].own, isNamesake) {
+		text, _ := w.get(where, t)
+		change, err := plan(t, text)
+		if err == nil && change.Empty() {
+			return text
+		}
+	}
+	_, left := sampleOf(t)
+	return left
 }
 
 func (w *World) appliedBeforeEdit(earlier tasks.Task, p place) {

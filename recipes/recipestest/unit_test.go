@@ -86,3 +86,11 @@ func TestHostsMayHaveEnabledTheUnit(t *testing.T) {
 	world.Apply()
 	recipestest.SimulateAfter(t, alone(t, inOrder(shopUnit(daemon+installSection), startedShop)), play).Apply()
 }
+
+func TestWeakerTaskLeavesAUnitEnabled(t *testing.T) {
+	play := alone(t, inOrder(runningShop, startedShop))
+	left := recipestest.SimulateAfter(t, play, play).Check()
+	if left != "" {
+		t.Errorf("a second run would change:\n%s", left)
+	}
+}
