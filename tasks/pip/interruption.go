@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/pycompat/pyreq"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -16,6 +17,9 @@ import (
 
 // markerName ends in the version of its format. The file says what was running: "pip" or "venv".
 const markerName = "pip-unfinished-1"
+
+// syncMarker lets the marker survive a power loss, as some of pip's files may.
+const syncMarker = atomicwrite.Sync + ` "$marker" "${marker%/*}"`
 
 func (p Packages) marker() sh.Script {
 	if p.Virtualenv != "" {
@@ -124,7 +128,7 @@ if [ -e "$marker" ]; then
 	earlier=1
 	tidy >/dev/null || exit
 else
-	{ mkdir -p "${marker%/*}" && echo pip >"$marker"; } 2>/dev/null || :
+	{ mkdir -p "${marker%/*}" && echo pip >"$marker" && ` + syncMarker + `; } 2>/dev/null || :
 fi
 ` + pip + ` || status=$?
 [ $status -le 128 ] || exit $status
@@ -145,6 +149,7 @@ func (p Packages) create(left interruption) sh.Script {
 	}
 	return sh.Lines(forget, sh.Subshell(`marker=`+p.marker()+` status=0
 mkdir -p "${marker%/*}" && echo venv >"$marker" || exit
+`+syncMarker+` 2>/dev/null || :
 `+sh.Cmd(cmp.Or(p.Python, "python3"), "-m", "venv", p.Virtualenv)+` >&2 || status=$?
 [ $status -gt 128 ] || rm -f "$marker"
 exit $status`))
