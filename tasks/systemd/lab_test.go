@@ -3,6 +3,7 @@
 package systemd_test
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -81,7 +82,11 @@ func (b box) testImpossibleStates(t *testing.T) {
 	static := systemd.UnitFile{Name: "static.service", Body: "[Service]\nExecStart=/bin/sleep infinity\n"}
 	b.fails(t, do(static, systemd.Running("static")), "no [Install] section")
 	job := systemd.UnitFile{Name: "once.service", Body: "[Service]\nType=oneshot\nExecStart=/bin/true\n"}
-	b.fails(t, do(job, systemd.Unit{Name: "once", State: systemd.Started}), "inactive")
+	_, err := b.Try(do(job, systemd.Unit{Name: "once", State: systemd.Started}))
+	drift, isDrift := errors.AsType[*runner.DriftError](err)
+	if !isDrift || !strings.Contains(drift.Stderr, "add RemainAfterExit=yes") {
+		t.Errorf("the oneshot service fails with %#v", err)
+	}
 }
 
 func (b box) testParts(t *testing.T) {

@@ -15,6 +15,8 @@ import (
 // restarts may be meant to, like a kubelet without its configuration. Unless the
 // unit must be Stable, the script then leaves a note for the probe that
 // verifies this start. A later task or run starts the service again.
+//
+// A oneshot service that has ended fails the verification, so the script only says why.
 func (u Unit) watch() sh.Script {
 	show := sh.Cmd("systemctl", "show", "-p", "Type,ActiveState,InvocationID", u.Name)
 	var tolerate sh.Script
@@ -31,6 +33,8 @@ case $first in *Type=simple*|*Type=exec*|*Type=idle*)
 		` + explain(u.Name) + `
 		exit 1
 	} ;;
+*Type=oneshot*)
+	case $first in *ActiveState=inactive*) echo 'the service has run and ended, since it has Type=oneshot; add RemainAfterExit=yes, or start it with a handler or a timer' >&2 ;; esac ;;
 esac`
 }
 
