@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
 // The real ufw is tested in a container, by the playbook firewall/ufw in internal/ansible.
@@ -45,6 +46,28 @@ func TestAbsentWarnsOfARuleWithTheSameEffect(t *testing.T) {
 		c, err := Rule{Port: "8080", Protocol: "tcp", Absent: true}.Plan("answered\n" + got)
 		if err != nil || strings.Contains(c.Warning, "keeps the rule") != warns {
 			t.Errorf("%q: got %q and %v", got, c.Warning, err)
+		}
+	}
+}
+
+func TestUFWFinishesDespiteASignal(t *testing.T) {
+	const settings = "answered\nDEFAULT_INPUT_POLICY=ACCEPT\nLOGLEVEL=low\nENABLED=yes\nSTATUS=inactive\n"
+	for task, got := range map[tasks.Task]string{
+		Firewall{Enabled: new(true)}:  settings,
+		Firewall{Enabled: new(false)}: settings,
+		Firewall{Incoming: Deny}:      settings,
+		Firewall{Logging: "off"}:      settings,
+		Rule{Port: "22"}:              "answered\n+allow any 22 0.0.0.0/0 any 0.0.0.0/0 in\n",
+	} {
+		c, err := task.Plan(got)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, kind := range taskstest.Kinds() {
+			h := taskstest.NewHost(t, kind, map[string]string{"ufw": "kill -TERM $$; echo loaded"})
+			if r := h.Run(c.Script()); r.Stdout != "loaded\n" {
+				t.Errorf("%s, %s: ufw has not finished: %+v", task, kind, r)
+			}
 		}
 	}
 }
