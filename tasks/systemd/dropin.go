@@ -85,6 +85,16 @@ func (d DropIn) others(command sh.Script) sh.Script {
 done`
 }
 
+// look also prints "stale" if the file exists, and the unit was loaded without it. systemd does not
+// ask for a reload then if the directory is new. Any file of that name counts, since it may hide this one.
+func (d DropIn) look() sh.Script {
+	return look(d.Unit, "", `case $shown in
+*`+sh.Word("/"+d.Name+".conf")+`*) ;;
+*LoadState=loaded*DropInPaths=*) [ ! -f `+sh.Word(d.path())+` ] || stale=stale ;;
+esac
+`)
+}
+
 // Probe prints whether systemd needs a reload, the other drop-ins if Only is
 // set, and the state of the file.
 func (d DropIn) Probe() sh.Script {
@@ -92,7 +102,7 @@ func (d DropIn) Probe() sh.Script {
 	if d.Only {
 		others = sh.Group(d.others(`printf 'other %s\n' "${f##*/}"`))
 	}
-	return sh.Lines(sh.Group(look(d.Unit, "", true)), others, sh.Group(d.file().Probe()))
+	return sh.Lines(sh.Group(d.look()), others, sh.Group(d.file().Probe()))
 }
 
 // Plan compares the file and reloads systemd if needed.

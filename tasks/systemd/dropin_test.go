@@ -1,6 +1,7 @@
 package systemd
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/dev/testenv"
@@ -51,6 +52,29 @@ func TestDropInValidate(t *testing.T) {
 		}
 		if _, err := d.Plan("read\nabsent\n"); err == nil {
 			t.Errorf("Plan accepts %+v", d)
+		}
+	}
+}
+
+// systemd does not see that it needs a reload for the first drop-in of a unit.
+func TestDropInThatWasNeverRead(t *testing.T) {
+	for shown, want := range map[string]string{
+		"LoadState=loaded\nDropInPaths=":                                                   "stale",
+		"LoadState=loaded\nDropInPaths=/lib/a.d/150-limits.conf":                           "stale",
+		"LoadState=loaded\nDropInPaths=/lib/a.d/1.conf /etc/a.d/50-limits.conf":            "read",
+		"LoadState=loaded\nDropInPaths=\"/etc/systemd/system.control/a.d/50-limits.conf\"": "read",
+		"LoadState=not-found\nDropInPaths=":                                                "read",
+		"LoadState=masked\nDropInPaths=":                                                   "read",
+	} {
+		h := taskstest.NewHost(t, "dash", map[string]string{"systemctl": "echo '" + shown + "\nNeedDaemonReload=no'"})
+		d := limits
+		d.directory = h.Root + "/system"
+		if got := h.Probe(d); !strings.HasPrefix(got, "read\n") {
+			t.Errorf("%q without the file: got %q, want read", shown, got)
+		}
+		files("", map[string]string{"haproxy.service.d/50-limits.conf": d.Body})(t, h.Root)
+		if got := h.Probe(d); !strings.HasPrefix(got, want+"\n") {
+			t.Errorf("%q: got %q, want %s", shown, got, want)
 		}
 	}
 }

@@ -27,9 +27,10 @@ func checkName(name string) error {
 // files, or a file other than the optional path, and "read" otherwise. For a
 // template it checks the loaded instances; other units are read on demand.
 //
-// systemd always reports a masked unit with drop-ins as stale. dropIn ignores
-// that, since unmasking reloads them.
-func look(unit, path string, dropIn bool) sh.Script {
+// systemd always reports a masked unit with drop-ins as stale. The look for a
+// drop-in ignores that, since unmasking reloads them. It passes a further test in
+// dropIn, which reads the properties in $shown and may set $stale.
+func look(unit, path string, dropIn sh.Script) sh.Script {
 	if before, after, ok := strings.Cut(unit, "@."); ok {
 		unit = strings.ReplaceAll(before, `\`, `\\`) + "@*." + after // a pattern, glob(7)
 	}
@@ -38,8 +39,8 @@ func look(unit, path string, dropIn bool) sh.Script {
 		fragment = "FragmentPath=|FragmentPath=" + sh.Word(path) + ") ;;\n\tFragmentPath=*) stale=stale ;;\n"
 	}
 	properties, reload := "FragmentPath,NeedDaemonReload", sh.Script("NeedDaemonReload=yes) stale=stale ;;")
-	if dropIn {
-		properties = "LoadState," + properties // systemctl prints it first
+	if dropIn != "" {
+		properties = "LoadState,DropInPaths," + properties // systemctl prints LoadState first
 		reload = "LoadState=*) load=${line#*=} ;;\n\tNeedDaemonReload=yes) [ \"$load\" = masked ] || stale=stale ;;"
 	}
 	return "shown=$(" + sh.Cmd("systemctl", "show", "-p", properties, unit) + `) ` + orElsewhere + `
@@ -48,7 +49,7 @@ for line in $shown; do
 	case $line in
 	` + reload + "\n\t" + fragment + `	esac
 done
-echo $stale`
+` + dropIn + "echo $stale"
 }
 
 // reread parses the output of look and returns the rest of got.

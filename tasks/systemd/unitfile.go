@@ -77,7 +77,7 @@ func (f UnitFile) Probe() sh.Script {
 	if f.Absent {
 		at = "" // any remaining unit file is fine
 	}
-	return f.lookAsTimerFile() + sh.Lines(sh.Group(look(f.Name, at, false)), sh.Group(f.file().Probe()))
+	return f.lookAsTimerFile() + sh.Lines(sh.Group(look(f.Name, at, "")), sh.Group(f.file().Probe()))
 }
 
 // Plan compares the file and reloads systemd if needed.

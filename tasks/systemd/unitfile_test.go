@@ -137,7 +137,7 @@ func TestStaleManager(t *testing.T) {
 	} {
 		h := taskstest.NewHost(t, "dash", map[string]string{"systemctl": "printf '%s\\n' '" + shown + "'"})
 		for i, path := range []string{"/etc/systemd/system/x.service", ""} {
-			if r := h.Run(look("x.service", path, false)); strings.TrimSpace(r.Stdout) != want[i] || r.Status != 0 {
+			if r := h.Run(look("x.service", path, "")); strings.TrimSpace(r.Stdout) != want[i] || r.Status != 0 {
 				t.Errorf("%q is %q, want %q", shown, r.Stdout, want[i])
 			}
 		}

@@ -1,4 +1,4 @@
-{ shown=$(systemctl show -p LoadState,FragmentPath,NeedDaemonReload haproxy.service) || {
+{ shown=$(systemctl show -p LoadState,DropInPaths,FragmentPath,NeedDaemonReload haproxy.service) || {
 	rc=$?
 	[ ! -d /run/systemd/system ] || exit $rc
 	if [ -d /run/openrc ]; then init=OpenRC; else read -r init </proc/1/comm; fi
@@ -13,6 +13,10 @@ for line in $shown; do
 	FragmentPath=*) ;;
 	esac
 done
+case $shown in
+*/50-limits.conf*) ;;
+*LoadState=loaded*DropInPaths=*) [ ! -f /etc/systemd/system/haproxy.service.d/50-limits.conf ] || stale=stale ;;
+esac
 echo $stale
 } &&
 { for f in /etc/systemd/system/haproxy.service.d/*.conf; do
