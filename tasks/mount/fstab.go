@@ -108,7 +108,8 @@ func (m Mount) rewrite(old string) string {
 }
 
 // planLine returns the step that edits fstab. It reloads systemd, which
-// generates units from the file.
+// generates units from the file. The probe cannot see whether that has happened,
+// so the reload also follows a write that is interrupted, perhaps after its rename.
 func (m Mount) planLine(got string) (tasks.Change, error) {
 	if m.State == Ephemeral || m.State == Unmounted {
 		return tasks.Change{}, nil
@@ -116,7 +117,7 @@ func (m Mount) planLine(got string) (tasks.Change, error) {
 	c, err := m.text().Plan(got, func(old string) (string, error) { return text.DropBOM(old, m.rewrite), nil })
 	for i := range c.Steps {
 		reload := "if [ -d " + sh.Word(m.root+"/run/systemd/system") + " ]; then systemctl daemon-reload; fi"
-		c.Steps[i].Do = sh.Lines(c.Steps[i].Do, reload)
+		c.Steps[i].Do = sh.Subshell("trap '' HUP TERM\n" + sh.Subshell(c.Steps[i].Do) + "\nwritten=$?\n" + reload + ` && exit "$written"`)
 	}
 	return c, err
 }

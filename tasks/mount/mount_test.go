@@ -152,3 +152,21 @@ func TestMountValidate(t *testing.T) {
 		}
 	}
 }
+
+func TestSystemdIsReloadedDespiteASignal(t *testing.T) {
+	for _, kind := range taskstest.Kinds() {
+		for name, commands := range map[string]map[string]string{
+			"during the reload": {"systemctl": `kill -TERM $$; echo "$1"`},
+			"after the rename":  {"systemctl": `echo "$1"`, "mv": `/bin/mv "$@" && kill -TERM $$`},
+		} {
+			h := taskstest.NewHost(t, kind, commands)
+			machine("", disk+"tmpfs DIR tmpfs defaults 0 0\n")(t, h.Root)
+			if err := os.MkdirAll(h.Root+"/run/systemd/system", 0o755); err != nil {
+				t.Fatal(err)
+			}
+			if _, r := h.Apply(Mount{Path: h.Root + "/mnt", State: Absent, root: h.Root}); r.Stdout != "daemon-reload\n" {
+				t.Errorf("%s, %s: systemd was not reloaded: %+v", kind, name, r)
+			}
+		}
+	}
+}
