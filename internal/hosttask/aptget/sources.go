@@ -134,10 +134,10 @@ func (s source) Plan(got string) (c tasks.Change, err error) {
 		c.Steps = slices.Insert(c.Steps, 0, s.ppaKey(m[1], cmp.Or(m[2], "ppa")))
 	}
 	// A source that breaks the update would break all later ones, and the next run would
-	// find nothing to do.
+	// find nothing to do. If hrun was killed, the shell gets SIGPIPE as it reports that the update was stopped.
 	if s.Update != "" {
 		c.Add(tasks.Step{Op: tasks.Update, Field: "lists of packages", Was: "of the old sources", Want: "of the new sources",
-			Do: "undo() {\n" + undo + "}\ntrap 'undo; exit 143' HUP TERM\n" + sh.Subshell(s.Update) + " || { undo; exit 100; }"})
+			Do: "undo() {\n" + undo + "}\ntrap 'undo; exit 143' HUP PIPE TERM\n" + sh.Subshell(s.Update) + " || { undo; exit 100; }"})
 	}
 	return c, nil
 }
