@@ -113,18 +113,19 @@ func (d Directory) make(was state, umask fs.FileMode) (c tasks.Change, err error
 	}
 	switch was.kind {
 	case "absent":
-		create := func(p string) sh.Script {
+		create := func(p string) (mkdir, finish sh.Script) {
 			name := "./" + path.Base(p)
 			if b.keepsMode { // the kernel knows what it inherits from its parent
-				mkdir := safelink.In(path.Dir(p), sh.Cmd("umask", fmt.Sprintf("%03o", uint32(umask))), sh.Cmd("mkdir", name))
-				return sh.Lines(mkdir, inPlace(p, atomicwrite.LabelDirectory(opened), chown))
+				mkdir = safelink.In(path.Dir(p), sh.Cmd("umask", fmt.Sprintf("%03o", uint32(umask))), sh.Cmd("mkdir", name))
+				return mkdir, inPlace(p, atomicwrite.LabelDirectory(opened), chown)
 			}
 			// Keep the directory private until its owner and mode are set.
-			return sh.Lines(safelink.In(path.Dir(p), sh.Cmd("mkdir", "-m", "700", name)), inPlace(p, atomicwrite.LabelDirectory(opened), chown, chmod))
+			return safelink.In(path.Dir(p), sh.Cmd("mkdir", "-m", "700", name)), inPlace(p, atomicwrite.LabelDirectory(opened), chown, chmod)
 		}
-		first := create(d.Path)
+		first := sh.Lines(create(d.Path))
 		for p := path.Dir(d.Path); d.ParentsAlike && p != "/"; p = path.Dir(p) {
-			first = sh.Lines(sh.Group(sh.Cmd("test", "-d", p)+" || "+sh.Group(create(p))), first)
+			mkdir, finish := create(p)
+			first = sh.Lines(sh.Group(sh.Cmd("test", "-d", p)+" || "+wholeParent(p, mkdir, finish)), first)
 		}
 		if d.Parents && !d.ParentsAlike {
 			first = sh.Lines(makeParents(d.Path, usualUmask), first)
@@ -142,6 +143,12 @@ func (d Directory) make(was state, umask fs.FileMode) (c tasks.Change, err error
 		return c, nil
 	}
 	return c, &KindError{Path: d.Path, Is: was.article() + ", not a directory"}
+}
+
+// wholeParent creates a parent with its owner and mode, or not at all, since no later run would correct them.
+func wholeParent(p string, mkdir, finish sh.Script) sh.Script {
+	remove := safelink.In(path.Dir(p), sh.Cmd("rmdir", "./"+path.Base(p)))
+	return sh.Subshell("trap '' HUP TERM\n" + mkdir + " || exit\n" + finish + " || { rc=$?; " + remove + "; exit $rc; }")
 }
 
 // makeParents differs from mkdir -p in that it follows only trusted links.

@@ -115,3 +115,17 @@ func TestEditThroughALinkSparesItsTarget(t *testing.T) {
 		symlink("f", "l")(t, root)
 	}})
 }
+
+func TestNoParentIsLeftHalfMade(t *testing.T) {
+	for name, chmod := range map[string]string{"failure": "exit 1", "signal": "kill -TERM $$"} {
+		h := taskstest.NewHost(t, "dash", map[string]string{
+			"chmod": `[ -e "$ROOT/tried" ] || { : >"$ROOT/tried"; ` + chmod + `; }; exec /bin/chmod "$@"`,
+		})
+		task := file.Directory{Path: h.Root + "/a/b", Mode: 0o750, ParentsAlike: true}
+		h.Apply(task)
+		h.Apply(task)
+		if r := h.Run(`stat -c %a "$ROOT/a" "$ROOT/a/b"`); r.Stdout != "750\n750\n" {
+			t.Errorf("after a %s, the next run leaves the modes %q", name, r.Stdout)
+		}
+	}
+}
