@@ -15,6 +15,9 @@ const (
 	arbiterPriority = `priority="30101"`
 )
 
+// vrrp matches that protocol in a rich rule.
+const vrrp = `protocol value="112"`
+
 // firewalld returns the task that opens firewalld for everything but SSH, which it
 // already accepts if hrun got this far.
 func (n Node) firewalld() richRules {
@@ -31,7 +34,6 @@ func (n Node) firewalld() richRules {
 		r.Rules = append(r.Rules, allow(n.sources(l), toPort(strconv.Itoa(l.Port), "udp"))...)
 	}
 	if n.VRRP {
-		const vrrp = `protocol value="112"`
 		r.Rules = append(r.Rules, allow(n.networks(linkLocal()), vrrp)...)
 		r.Rules = append(r.Rules, `family="ipv4" destination address="224.0.0.18" `+vrrp+" accept")
 	}

@@ -2,8 +2,13 @@ package firewall
 
 import (
 	"net/netip"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/hrun-dev/hrun/tasks/sh"
+	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
 // zones is firewall-cmd --list-all-zones, abridged.
@@ -70,6 +75,43 @@ family="ipv6" source address="2001:db8:1::2/128" port port="5406" protocol="udp"
 	for _, n.Firewalld = range []*bool{nil, new(true)} {
 		if _, err := n.firewalld().Plan(""); (err != nil) != (n.Firewalld != nil) {
 			t.Errorf("firewalld is stopped, required %t: %v", n.Firewalld != nil, err)
+		}
+	}
+}
+
+func TestClosingVRRPWaitsForTheElection(t *testing.T) {
+	const zone, rule = "public\n", "\trule " + nodePriority + " " + vrrp + " accept\n"
+	for name, c := range map[string]struct {
+		task       richRules
+		now, saved string
+		waits      bool
+	}{
+		"removed":      {richRules{Priority: nodePriority}, rule, rule, true},
+		"only now":     {richRules{Priority: nodePriority}, rule, "", true},
+		"only at boot": {richRules{Priority: nodePriority}, "", rule, false},
+		"added":        {richRules{Priority: nodePriority, Rules: []string{vrrp + " accept"}}, "", "", false},
+	} {
+		change, err := c.task.Plan(zone + zone + c.now + "== permanent\n" + zone + c.saved)
+		if err != nil || change.Empty() {
+			t.Fatalf("%s: %v, %v", name, change, err)
+		}
+		if strings.Contains(string(change.Script()), string(awaitElection)) != c.waits {
+			t.Errorf("%s: the script is\n%s", name, change.Script())
+		}
+	}
+}
+
+func TestElectionTakesTheLongestInterval(t *testing.T) {
+	config := filepath.Join(t.TempDir(), "keepalived.conf")
+	script := sh.Script(strings.ReplaceAll(string(awaitElection), keepalivedConfig, config))
+	for _, kind := range taskstest.Kinds() {
+		h := taskstest.NewHost(t, kind, nil)
+		for text, want := range map[string]string{"  advert_int 0.5\n": "3\n", "advert_int 10\nadvert_int 2\n": "41\n"} {
+			err := os.WriteFile(config, []byte(text), 0o644)
+			r := h.Run(`sleep() { echo "$1"; }; ` + script)
+			if err != nil || r.Stdout != want {
+				t.Errorf("%s, %q: %v, %+v", kind, text, err, r)
+			}
 		}
 	}
 }

@@ -83,9 +83,21 @@ func (r richRules) Plan(got string) (c tasks.Change, err error) {
 		}
 	}
 	r.compare(&c, "now", "firewall-cmd", running, wanted)
+	closesVRRP := !c.Empty() && strings.Contains(c.Steps[0].Was, vrrp)
 	r.compare(&c, "at boot", "firewall-cmd --permanent", saved, wanted)
+	if closesVRRP {
+		last := &c.Steps[len(c.Steps)-1]
+		last.Do = sh.Lines(last.Do, awaitElection)
+	}
 	return c, nil
 }
+
+// awaitElection waits until a backup that no longer hears its master has taken the VIPs, so that later checks see
+// that. It takes less than four advertisement intervals; see Master_Down_Interval in RFC 5798.
+const awaitElection sh.Script = `{ [ ! -r ` + keepalivedConfig + ` ] ||
+	sleep "$(awk '$1 == "advert_int" && $2 > longest { longest = $2 } END { print int(4 * longest) + 1 }' ` + keepalivedConfig + `)"; }`
+
+const keepalivedConfig = "/etc/keepalived/keepalived.conf"
 
 // compare adds new rules before it removes old ones, so that no packet is lost.
 func (r richRules) compare(c *tasks.Change, field string, command sh.Script, zones []zone, wanted map[string][]string) {

@@ -114,7 +114,10 @@ func rhelFirewalld(t *testing.T, l *labtest.Lab) {
 	reach("192.168.4.30\n192.0.2.6\n")
 
 	// Without hrun's rules both nodes claim the VIP, which must not end in success.
-	l.Events(t, "vrrp", "-e", "vrrp.firewall.firewalld=false")
+	_, code := l.Events(t, "vrrp", "-e", "vrrp.firewall.firewalld=false")
+	if code != 2 {
+		t.Errorf("the run that causes the split-brain: exit %d", code)
+	}
 	if got := l.On(t, node1, "firewall-cmd --list-rich-rules; firewall-cmd --permanent --list-rich-rules"); strings.TrimSpace(got) != foreign {
 		t.Errorf("the rules left are\n%s", got)
 	}
