@@ -51,7 +51,7 @@ func (h *Host) addFlow(it *item) {
 		h.named[it.step.Name] = it
 	}
 	if m := h.mirror; m != nil {
-		set(&m.flows, it.journalKey(), append(m.flows[it.journalKey()], it))
+		set(&m.flows, it.flowKey(), append(m.flows[it.flowKey()], it))
 	}
 	if it.lazy || it.step.Flow.First == nil || h.Elsewhere() {
 		return

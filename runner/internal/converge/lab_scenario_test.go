@@ -107,7 +107,7 @@ func (w *world) host(name string) *converge.Host { return w.fleet.Host(inventory
 func (w *world) add(name string, of program.Part) *converge.Part {
 	h := w.host(name)
 	h.Lock.Require(true)
-	return h.Add("main", of, false)
+	return h.Add("main", 0, of, false)
 }
 
 // parts gives the hosts the work of the scenario.

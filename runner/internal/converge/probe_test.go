@@ -43,7 +43,7 @@ func TestFirstRoundTripProbesAllStages(t *testing.T) {
 		work: steps{inSync("a")},
 		run: func(w *world) {
 			h := w.host("web1")
-			h.Add("later", program.Part{Work: steps{differs("b")}}, true)
+			h.Add("later", 0, program.Part{Work: steps{differs("b")}}, true)
 			w.expect("on demand", h.OnDemand(), true)
 			w.stage()
 			w.expect("on demand with work of its own", h.OnDemand(), false)

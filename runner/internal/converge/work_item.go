@@ -94,6 +94,7 @@ type item struct {
 // scope is what an item inherits from the work around it.
 type scope struct {
 	stage      string
+	namesakes  int // see [Host.Add]
 	notify     []program.Marker
 	lazy       bool // not worth probing ahead of time
 	inBlock    bool

@@ -26,10 +26,11 @@ type Part struct {
 
 // Add gives the host more work. All stages are added before the first one runs, so
 // that their probes share a round trip. The work of a standby is left out of that
-// trip, because another host will probably do it.
-func (h *Host) Add(stage string, of program.Part, standby bool) *Part {
+// trip, because another host will probably do it. Namesakes is the number of earlier
+// stages with the same name.
+func (h *Host) Add(stage string, namesakes int, of program.Part, standby bool) *Part {
 	add := func(steps []*program.Step, lazy bool) []*item {
-		return h.add(steps, scope{stage: stage, lazy: lazy, rolls: of.Batches != nil})
+		return h.add(steps, scope{stage: stage, namesakes: namesakes, lazy: lazy, rolls: of.Batches != nil})
 	}
 	p := &Part{
 		Host: h, Stage: stage, steps: of,

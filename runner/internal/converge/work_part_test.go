@@ -23,7 +23,7 @@ func TestWorkWithoutOutcomeHasFailed(t *testing.T) {
 	t.Parallel()
 	fleet := NewFleet(Config{Open: func(inventory.Host) Session { return nil }, Events: &event.Emitter{}, Forks: 1})
 	h := fleet.Host(inventory.Host{Name: "a"})
-	p := h.Add("s", program.Part{Work: []*program.Step{{Task: thing{}}, {Task: thing{}}, {Task: thing{}}}}, false)
+	p := h.Add("s", 0, program.Part{Work: []*program.Step{{Task: thing{}}, {Task: thing{}}, {Task: thing{}}}}, false)
 	p.work[0].report(report.OK, nil)
 	p.RequireResults()
 	if !h.Failed() {

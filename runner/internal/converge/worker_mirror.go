@@ -195,12 +195,18 @@ func pauseOf(p journal.Pause) pause {
 // journalKey tells the marker of a condition from its task, whose ID it has. Older journals have no
 // such key, so the marker is probed again, which is safe.
 func (it *item) journalKey() journal.Key {
-	key := journal.Key{Stage: it.stage, ID: it.step.ID}
+	key := it.flowKey()
+	if it.ofFlow == nil {
+		key.Namesakes = it.namesakes
+	}
 	if it.silent() {
 		key.ID += "/condition"
 	}
 	return key
 }
+
+// flowKey is the key of a flow or of its steps. Those of namesake stages are told apart by their order.
+func (it *item) flowKey() journal.Key { return journal.Key{Stage: it.stage, ID: it.step.ID} }
 
 func (d *driver) Shared() bool { return d.host.mirror != nil && d.host.fleet.peers.Several }
 
@@ -219,7 +225,7 @@ func (d *driver) Elsewhere(host string) bool {
 
 func (d *driver) Publish(message []byte) {
 	if m := d.host.mirror; d.Shared() {
-		key := d.flow.journalKey()
+		key := d.flow.flowKey()
 		m.messages = append(m.messages, journal.Message{Flow: key, Nth: slices.Index(m.flows[key], d.flow), Data: message})
 	}
 }

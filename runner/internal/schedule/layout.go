@@ -19,6 +19,11 @@ type segment struct {
 // newStage applies the run's defaults to a stage, and hands its work to the hosts.
 func newStage(s *Scheduler, spec *recipes.Stage) *stage {
 	st := &stage{scheduler: s, fleet: s.Fleet, spec: spec, batches: spec.Serial, maxFail: spec.MaxFail, creates: spec.Creates}
+	if s.names == nil {
+		s.names = map[string]int{}
+	}
+	st.namesakes = s.names[spec.Name]
+	s.names[spec.Name]++
 	segments := program.Unwrap(spec.Handle())
 	switch {
 	case spec.ReadOnly():
@@ -56,7 +61,7 @@ func newSegment(st *stage, spec program.Segment) segment {
 		if seg.batches == nil {
 			seg.batches, seg.maxFail = part.Batches, part.MaxFail
 		}
-		seg.parts[h] = h.Add(st.spec.Name, *part, st.spec.Once && i > 0)
+		seg.parts[h] = h.Add(st.spec.Name, st.namesakes, *part, st.spec.Once && i > 0)
 	}
 	seg.maxFail = cmp.Or[program.Limit](seg.maxFail, recipes.Hosts(0))
 	return seg
@@ -81,7 +86,7 @@ func (st *stage) addLateHosts() (joined bool) {
 		st.hosts = append(st.hosts, h)
 		if parts[h] == nil {
 			h.Lock.Cover(in.Connection.Scope)
-			parts[h], joined = h.Add(st.spec.Name, program.Part{Work: []*program.Step{st.late}}, false), true
+			parts[h], joined = h.Add(st.spec.Name, st.namesakes, program.Part{Work: []*program.Step{st.late}}, false), true
 		}
 	}
 	return joined
@@ -90,6 +95,7 @@ func (st *stage) addLateHosts() (joined bool) {
 // withdraw undoes [newStage].
 func withdraw(stages []*stage) {
 	for _, st := range stages {
+		st.scheduler.names[st.spec.Name]--
 		for _, seg := range st.segments {
 			for _, part := range seg.parts {
 				part.Withdraw()

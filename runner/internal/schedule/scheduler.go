@@ -42,7 +42,8 @@ type Scheduler struct {
 	counted      sync.Map // the hosts whose failure some stage has counted
 	failedStages []string // stages that failed on all their hosts without stopping the run, until a warning says so
 
-	kept map[*converge.Host]bool // whose locks an incomplete play has needed
+	kept  map[*converge.Host]bool // whose locks an incomplete play has needed
+	names map[string]int          // how many stages have each
 
 	last *stage        // that has started; may be nil
 	undo automaticUndo // for tests; nil means Fleet

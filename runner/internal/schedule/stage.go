@@ -17,6 +17,7 @@ type stage struct {
 	scheduler *Scheduler
 	fleet     *converge.Fleet
 	spec      *recipes.Stage
+	namesakes int // the earlier stages of the run with the same name
 
 	hosts    []*converge.Host // within the run's limit
 	segments []segment

@@ -45,7 +45,7 @@ func TestStagesRunInOrderAndTheirHostsTogether(t *testing.T) {
 	rule(t, "work that the engine has overlooked counts as a failure", func(r *trial) {
 		r.on("a", after("x", func() {
 			h := r.Fleet.Lookup("a")
-			r.last.segments[0].parts[h] = h.Add("x", program.Part{Work: []*program.Step{{Task: task{"overlooked"}}}}, true)
+			r.last.segments[0].parts[h] = h.Add("x", 0, program.Part{Work: []*program.Step{{Task: task{"overlooked"}}}}, true)
 		}))
 		r.stage("x", "a").MaxFail = recipes.Hosts(0)
 		r.stage("y", "b")

@@ -64,7 +64,10 @@ type Message struct {
 }
 
 // Key identifies a step among those of a host.
-type Key struct{ Stage, ID string }
+type Key struct {
+	Stage, ID string
+	Namesakes int // how many earlier stages have the same name; 0 for what a flow records
+}
 
 // Arrival ends a worker's part in a round.
 type Arrival struct {
