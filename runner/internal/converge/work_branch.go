@@ -77,6 +77,9 @@ func (it *item) expand(r program.Result) *expansion {
 	in.dynamic = true
 	in.lazy = false
 	e.items = it.host.add(made.Steps, in)
+	if e.err == nil {
+		e.err = it.host.sumBranch(e.items)
+	}
 	e.steps = made.Steps
 	e.warnings = made.Warnings
 	for _, added := range descendants(e.items) {
@@ -119,6 +122,9 @@ func reviseProbes(old map[*item]sh.Script) {
 // check mode does not know the result.
 func (it *item) settleBranch() error {
 	if source := it.source(); source == nil || !source.unknown {
+		if it.expansion.err == errOtherWork { // a rescue must not hide it
+			return &unrepeatable{&fault.HostError{Host: it.host.Name, Lost: true, Err: errOtherWork}}
+		}
 		return it.fail(it.expansion.err)
 	}
 	why := dependsOn(it.step.Branch.OfTitle)

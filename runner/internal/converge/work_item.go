@@ -40,6 +40,7 @@ type item struct {
 	// Set by the branch, the [inspection] or the [Update] that it belongs to:
 	expansion        *expansion // the work of a branch; nil until it is expanded
 	independent      bool       // it is evaluated even if others fail, as in a read-only stage
+	sum              string     // see [Host.sumBranch]
 	resumed          bool       // it ends a rolling update that an earlier run began
 	onlyHousekeeping bool       // it ends a rolling update whose work is all housekeeping
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/distributed/journal"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
@@ -212,9 +213,45 @@ func (it *item) restoreBranch() {
 		return
 	}
 	e := it.expand(source.outcome())
-	if e.err == nil {
+	if e.err == nil || e.err == errOtherWork { // that only matters if the stage is not over
 		it.take()
 	}
+}
+
+var errOtherWork = errors.New("its worker was lost, and a function of After adds other work on the new worker; " +
+	"sort the keys of a map in that function, and do not use the time or a random value")
+
+// sumBranch gives the items of a branch their sums, since the digest of the play does not cover them. It returns
+// [errOtherWork] if an earlier worker had other steps in their positions, unless it has finished these very steps.
+func (h *Host) sumBranch(items []*item) error {
+	if h.mirror == nil {
+		return nil
+	}
+	var then, now []string // of the positions that an earlier worker has reached
+	open := false
+	for _, it := range descendants(items) {
+		open = open || !it.restored && it.step.Kind != program.Try
+		if it.sum != "" || it.directs() || it.silent() { // a nested branch has compared its own
+			continue
+		}
+		target := h.Name
+		if it.step.On != nil {
+			target = it.step.On.Name
+		}
+		it.sum = stepid.Of(it.step.Title, target, it.step.User, it.step.Task).Sum()
+		if h.recovered() {
+			key := it.journalKey()
+			was := cmp.Or(h.mirror.past.Verdicts[key].Sum, h.mirror.past.Intents[key].Sum)
+			if was != "" {
+				then = append(then, was)
+				now = append(now, it.sum)
+			}
+		}
+	}
+	if slices.Equal(then, now) || !open && stepid.SumOfSet(then) == stepid.SumOfSet(now) {
+		return nil
+	}
+	return errOtherWork
 }
 
 // restoreIn adds a restored change to the forecast once the run has reached the round that planned it.
@@ -274,7 +311,7 @@ func (h *Host) progress() journal.Progress {
 		r := it.result
 		h.settleIntent(it.journalKey())
 		progress.Verdicts = append(progress.Verdicts, journal.Verdict{
-			Key: it.journalKey(), Round: p.round, Differs: it.differs, Unknown: it.unknown, Rescuable: it.rescuable,
+			Key: it.journalKey(), Sum: it.sum, Round: p.round, Differs: it.differs, Unknown: it.unknown, Rescuable: it.rescuable,
 			Changed: r.Changed, Skipped: r.Skipped, Err: p.Log.Pack(r.Err), Status: r.Status, Stdout: r.Stdout, Stderr: r.Stderr, Cut: r.Cut,
 			Before: it.before, Exact: it.exact && r.Changed, KeepsMarker: it.workAhead != noWork,
 		})
@@ -389,7 +426,8 @@ func recordIntents(ctx context.Context, plans []plan, links []session.Link) erro
 	account := journal.AccountOf(plans[0].item.connectsAs(), listed)
 	for i, l := range links {
 		if !l.Change.Empty() {
-			starting = append(starting, journal.Intent{Key: plans[i].item.journalKey(), Seen: l.Seen, Reboots: l.Change.Reboots, Account: account})
+			it := plans[i].item
+			starting = append(starting, journal.Intent{Key: it.journalKey(), Sum: it.sum, Seen: l.Seen, Reboots: l.Change.Reboots, Account: account})
 		}
 	}
 	stored := owner.fleet.peers.Log.Announce(ctx, progress, open, starting)

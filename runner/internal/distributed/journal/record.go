@@ -139,7 +139,8 @@ type Progress struct {
 // Verdict is how a step of a recipe has turned out.
 type Verdict struct {
 	Key                         Key
-	Round                       int // in which the step ended; 0 in older journals
+	Round                       int    // in which the step ended; 0 in older journals
+	Sum                         string // of the step's content, if a branch has added it; empty in older journals
 	Differs, Unknown, Rescuable bool
 	Changed, Skipped            bool
 	Status                      int
@@ -157,6 +158,7 @@ type Verdict struct {
 // Intent is a change that is about to be sent to a host.
 type Intent struct {
 	Key     Key
+	Sum     string // see [Verdict]
 	Seen    string // the output of the probe that it was planned from
 	Reboots time.Duration
 	Account Account

@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"slices"
+	"strconv"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -11,6 +12,8 @@ import (
 	"github.com/hrun-dev/hrun/internal/program/durable/durabletest"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // runWithTakeover replaces the worker of queue a once a1 has the file, and then sets replaced.
@@ -50,5 +53,79 @@ func TestTakeoverTellsStagesOfOneNameApart(t *testing.T) {
 	}
 	if o.Status != 0 || o.Counts["a1"].Changed != len(names) {
 		t.Errorf("want success, and a change for each stage: %+v", o)
+	}
+}
+
+// after returns a recipe whose function of After adds work for a1, and that ends with the files of last.
+func (l *lab) after(work func(*recipes.Host), last ...string) recipe {
+	return func(p *recipes.Play) error {
+		p.Stage("web", l.hosts[:1], role(func(h *recipes.Host) {
+			h.Try(role(func(h *recipes.Host) {
+				h.After(h.Task(l.command("a1", "look")), func(h *recipes.Host, _ recipes.Result) error { work(h); return nil })
+			})).Rescue(role(func(h *recipes.Host) { h.Do(word{l.path("a1", "rescued"), "done"}) }))
+			l.create(h, last...)
+		}))
+		return nil
+	}
+}
+
+// create adds a command for each file, so that each has its own round trip.
+func (l *lab) create(h *recipes.Host, files ...string) {
+	for _, name := range files {
+		path := l.path(h.Name, name)
+		h.Do(command.Command{Name: "create " + name, Script: "echo done >>" + sh.Word(path), Creates: path})
+	}
+}
+
+func TestTakeoverOfAFunctionOfAfter(t *testing.T) {
+	for name, c := range map[string]struct {
+		then, last []string
+		diesAt     string
+		fails      bool
+	}{
+		"same order":            {then: []string{"one", "two", "three"}, diesAt: "two"},
+		"other order":           {then: []string{"three", "one", "two"}, diesAt: "two", fails: true},
+		"other work, finished":  {then: []string{"one", "two", "six"}, last: []string{"four", "five"}, diesAt: "five", fails: true},
+		"other order, finished": {then: []string{"three", "one", "two"}, last: []string{"four", "five"}, diesAt: "five"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t)
+			var replaced atomic.Bool
+			site := l.after(func(h *recipes.Host) {
+				files := []string{"one", "two", "three"}
+				if replaced.Load() {
+					files = c.then
+				}
+				l.create(h, files...)
+			}, c.last...)
+			o := l.runWithTakeover(site, c.diesAt, &replaced)
+			if (o.Status != 0) != c.fails || o.mentions("adds other work") != c.fails {
+				t.Fatalf("want a failure: %v; got %+v", c.fails, o)
+			}
+			if c.fails {
+				l.run(t.Context(), setup{recipe: site})
+			}
+			for _, name := range slices.Concat(c.then, c.last) {
+				if got := l.words("a1", name); len(got) != 1 {
+					t.Errorf("the command for %s has run %d times", name, len(got))
+				}
+			}
+			if len(l.words("a1", "rescued")) > 0 {
+				t.Error("the rescue has run")
+			}
+		})
+	}
+}
+
+func TestTakeoverIgnoresTheFunctionsOfAnEarlierStage(t *testing.T) {
+	l := newLab(t)
+	var replaced atomic.Bool
+	o := l.runWithTakeover(recipe(func(p *recipes.Play) error {
+		err := l.after(func(h *recipes.Host) { h.Do(word{l.path("a1", "time"), strconv.FormatBool(replaced.Load())}) })(p)
+		p.Stage("later", l.hosts[:1], role(func(h *recipes.Host) { l.create(h, "one", "two") }))
+		return err
+	}), "one", &replaced)
+	if counts := o.Counts["a1"]; o.Status != 0 || counts.Changed != 4 || counts.Skipped != 0 {
+		t.Errorf("want success with four changes: %+v", o)
 	}
 }
