@@ -111,6 +111,9 @@ func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *build
 	b.oldUses = newOldUses()
 	b.retries = newRetries()
 	b.made = newMadeFiles()
+	if s := r.engine.share; s != nil {
+		b.errAtEnd = s.peers.Log.Past.FailsAtEnd
+	}
 	return b
 }
 
@@ -255,6 +258,9 @@ func (b *builder) failure(err error) error {
 		return err
 	}
 	b.errAtEnd = cmp.Or(b.errAtEnd, err)
+	if b.errAtEnd != nil {
+		b.run.engine.share.peers.Log.FailAtEnd(b.run.events.Mask.Error(b.errAtEnd))
+	}
 	return nil
 }
 

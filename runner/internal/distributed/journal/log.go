@@ -254,6 +254,14 @@ func (l *Log) Save(p Progress, urgent bool) {
 	}
 }
 
+// FailAtEnd records an error that the worker keeps for the end of the run, since a successor may not find it again.
+func (l *Log) FailAtEnd(err error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.open.failsAtEnd = l.Pack(err)
+	l.hurry()
+}
+
 // End stores the worker's last page.
 func (l *Log) End(e Ending) error {
 	l.mu.Lock()

@@ -9,6 +9,8 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/localos/gitrepo"
+
+	"github.com/hrun-dev/hrun/runner/internal/fault"
 )
 
 // version is the first byte of a page and of a request.
@@ -22,6 +24,8 @@ type page struct {
 
 	CutsOff bool // the worker is about to kill the scripts that have no result
 
+	FailsAtEnd *fault.Portable // see [Log.FailAtEnd]
+
 	Events   []byte // for the client
 	Shared   []byte // for all workers
 	Progress []byte // for the queue's next worker
@@ -29,11 +33,12 @@ type page struct {
 
 // draft is a page that is still being filled.
 type draft struct {
-	ending   *Ending
-	cutsOff  bool
-	events   []event
-	shared   []shared
-	progress []Progress
+	ending     *Ending
+	cutsOff    bool
+	failsAtEnd *fault.Portable
+	events     []event
+	shared     []shared
+	progress   []Progress
 
 	stored chan struct{} // closed once it is
 }
@@ -49,7 +54,7 @@ type encoder struct {
 }
 
 func (e *encoder) encode(d *draft) ([]byte, error) {
-	p := page{Worker: e.worker, Ending: d.ending, CutsOff: d.cutsOff}
+	p := page{Worker: e.worker, Ending: d.ending, CutsOff: d.cutsOff, FailsAtEnd: d.failsAtEnd}
 	if err := errors.Join(compress(e, d.events, &p.Events), compress(e, d.shared, &p.Shared), compress(e, d.progress, &p.Progress)); err != nil {
 		return nil, err
 	}

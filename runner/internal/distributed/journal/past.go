@@ -8,6 +8,8 @@ type Past struct {
 	Hosts   map[string]*HostPast
 	Begun   bool // they have finished a round, so any worker may have changed its hosts
 	Ended   bool // one of them has finished the run
+
+	FailsAtEnd error // see [Log.FailAtEnd]
 }
 
 // HostPast is the sum of a host's progress. The successor removes what it has used.
@@ -62,6 +64,9 @@ func (past *Past) add(p page) error {
 		past.Workers = append(past.Workers, p.Worker)
 	}
 	past.Ended = past.Ended || p.Ending != nil
+	if past.FailsAtEnd == nil {
+		past.FailsAtEnd = p.FailsAtEnd.Unpack()
+	}
 	list, err := expand[Progress](p.Progress)
 	for _, progress := range list {
 		if past.Hosts[progress.Host] == nil {

@@ -5,6 +5,7 @@ import (
 	"os"
 	"slices"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -127,5 +128,30 @@ func TestTakeoverIgnoresTheFunctionsOfAnEarlierStage(t *testing.T) {
 	}), "one", &replaced)
 	if counts := o.Counts["a1"]; o.Status != 0 || counts.Changed != 4 || counts.Skipped != 0 {
 		t.Errorf("want success with four changes: %+v", o)
+	}
+}
+
+func TestTakeoverKeepsTheFailureForAnOldLocalFile(t *testing.T) {
+	l := newLab(t)
+	l.write("old", "page")
+	l.write("old", "spare") // the copy of the worker that takes over
+	var replaced atomic.Bool
+	o := l.runWithTakeover(recipe(func(p *recipes.Play) error {
+		p.Stage("build", l.hosts[2:3], role(func(h *recipes.Host) {
+			h.Do(command.Run{Name: "render", Script: "echo new >" + sh.Word(l.path("page"))})
+		}))
+		name := "page"
+		if replaced.Load() {
+			name = "spare"
+		}
+		page, err := os.ReadFile(l.path(name))
+		p.Stage("web", l.hosts[:1], role(func(h *recipes.Host) {
+			l.create(h, "one", "two")
+			h.Do(word{l.path("a1", "page"), strings.TrimSpace(string(page))})
+		}))
+		return err
+	}), "one", &replaced)
+	if o.Status == 0 || !o.mentions("stage build has changed a local file") {
+		t.Errorf("a1 has the page %q, but the run does not fail for that: %+v", l.words("a1", "page"), o)
 	}
 }
