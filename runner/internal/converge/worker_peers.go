@@ -214,7 +214,7 @@ func (e *DisagreementError) Error() string {
 
 // Hint implements [tasks.Hinter].
 func (*DisagreementError) Hint() string {
-	return "a recipe must depend only on the inventory, facts and secrets; check for random values, the time, and files that differ between the workers"
+	return "a recipe must depend only on the inventory, facts and secrets; check for loops over maps, random values, the time, and files that differ between the workers"
 }
 
 // conceal masks secrets that only this worker learns of.

@@ -148,7 +148,7 @@ func (e *otherPlayError) Error() string {
 }
 
 func (*otherPlayError) Hint() string {
-	return "give the worker the same program, inventory, playbooks and files as the client"
+	return "give the worker the same program, inventory, playbooks and files as the client; a Go recipe must also sort the keys of a map, and not use the time or a random value"
 }
 
 // withinQueues refuses hosts that have joined the run with a queue that has no worker in it.

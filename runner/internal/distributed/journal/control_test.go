@@ -13,6 +13,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/program/durable"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -118,6 +119,21 @@ func TestADetachedRunKeepsItsLocksAndCanBeAttached(t *testing.T) {
 	got = l.run(durable.WithClient(t.Context(), attached), setup{})
 	if got.Status != 0 || got.Counts["b1"].Changed != 3 || len(got.Events["b1"]) != 3 {
 		t.Errorf("attached: %+v", got)
+	}
+}
+
+func TestRefusalOfAnotherOrderSaysToSortTheKeys(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	inOrder := func(names ...string) setup {
+		return stages(func(p *recipes.Play) {
+			p.Stage("s", l.hosts[:1], role(func(h *recipes.Host) { l.create(h, names...) }))
+		})
+	}
+	workers := l.engine(inOrder("two", "one"))
+	_, err := l.client(setup{}, "", nil).Apply(workers.Client(t.Context()), inOrder("one", "two").recipe)
+	if hint := runner.Hint(err); !strings.Contains(hint, "sort the keys of a map") {
+		t.Errorf("the hint for %v is %q", err, hint)
 	}
 }
 
