@@ -41,7 +41,7 @@ func New(inv *inventory.Inventory, options Options) *Client {
 // required parameter, and warns of defaults and parameters that it has not got.
 func (c *Client) Apply(ctx context.Context, rs ...recipes.Recipe) (Result, error) {
 	if client := durable.ClientOf(ctx); client != nil && client.Attached != nil {
-		return follow(ctx, client.Attached, client.Request, nil, c.options.Reporter)
+		return follow(ctx, client.Attached, client.Request, nil, nil, c.options.Reporter)
 	}
 	if w := durable.WorkerOf(ctx); w != nil && w.Unfit != "" {
 		return Result{}, engine.Withdraw(ctx, w)

@@ -5,7 +5,9 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program/durable"
+	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/distributed"
 	"github.com/hrun-dev/hrun/runner/internal/distributed/journal"
 	"github.com/hrun-dev/hrun/runner/internal/engine"
@@ -25,10 +27,27 @@ func (j *Job) distribute(ctx context.Context, pass jobPass, review reviewed, out
 		run, err = durable.ClientOf(ctx).Start(ctx, req)
 	}
 	j.warnOfNewCAs()
+	if errors.Is(err, durable.ErrDetached) && distributed.IsPartial(j.play) && !j.request.accepts("", warning.WorkerUnverified) {
+		j.request.warn(errors.New(warning.WorkerUnverified.Label("the work that follows a fact or a result is not verified, since that needs a client which follows the run")))
+	}
 	if err != nil {
 		return Result{Check: pass.check}, j.request.abort(err)
 	}
-	return follow(ctx, run, req, j.request.warnings, out)
+	compare := func(events report.Reporter) journal.Comparer { return j.comparison(ctx, req.Queues, events) }
+	return follow(ctx, run, req, j.request.warnings, compare, out)
+}
+
+// comparison builds the plays of workers as they do: without creating a secret. The job keeps its own play.
+func (j *Job) comparison(ctx context.Context, queues []string, out report.Reporter) *distributed.Comparison {
+	q := j.request
+	events := &event.Emitter{Reporter: out, Accepted: q.accepts, Refused: q.refuses}
+	events.Mask.FollowSet(&q.mask.Set)
+	return &distributed.Comparison{Selected: j.Includes, Queues: queues, Events: events, Build: func(known recipes.Facts) (*recipes.Play, error) {
+		defer func(play *recipes.Play, facts recipes.Facts) { j.play, j.facts = play, facts }(j.play, j.facts)
+		thaw := q.secrets.Freeze()
+		defer thaw()
+		return j.buildOnce(ctx, known)
+	}}
 }
 
 // describe returns the request for the job's play, or why that cannot be distributed.
@@ -86,19 +105,24 @@ var errDistributedLockout = errors.New("a distributed run cannot undo itself aft
 
 var errDistributedPlan = errors.New("a saved plan cannot be applied by workers: apply it with hrun, or apply its recipes instead")
 
-// follow reports a run that has been started, and returns its outcome.
-func follow(ctx context.Context, run durable.Run, req durable.Request, warnings []string, out report.Reporter) (Result, error) {
+// follow reports a run that has been started, and returns its outcome. Compare may be nil.
+func follow(ctx context.Context, run durable.Run, req durable.Request, warnings []string, compare func(report.Reporter) journal.Comparer, out report.Reporter) (Result, error) {
 	asked, err := journal.ParseRequest(req.Data)
 	if err != nil {
 		return Result{}, newRunError(err)
 	}
 	warnings = slices.Clone(warnings)
-	summary, err := journal.Follow(ctx, run, req.Queues, asked.Check, report.Func(func(e report.Event) {
+	events := report.Func(func(e report.Event) {
 		if e.Kind == report.Warning {
 			warnings = append(warnings, e.Warning)
 		}
 		out.Report(e)
-	}))
+	})
+	var plays journal.Comparer
+	if compare != nil {
+		plays = compare(events)
+	}
+	summary, err := journal.Follow(ctx, run, req.Queues, asked.Check, plays, events)
 	return newResult(summary, warnings, err), newRunError(err)
 }
 

@@ -8,7 +8,7 @@ const StrictVariable = "hrun_strict_recipes"
 // Doubts returns the names of the warnings that say a recipe may send an old or a wrong value. Some correct
 // recipes cause them too, so they are only errors on request.
 func Doubts() []Name {
-	return []Name{AfterVariable, BuildState, LocalFile, OverwrittenField, VaryingTask}
+	return []Name{AfterVariable, BuildState, LocalFile, OverwrittenField, VaryingTask, WorkerDiffers}
 }
 
 // Refused reports whether a warning is an error for an inventory's hosts.

@@ -129,7 +129,9 @@ const (
 	UnwritableState        Name = "unwritable-state"
 	VarsPlugin             Name = "vars-plugin"
 	VaryingTask            Name = "varying-task"
+	WorkerDiffers          Name = "worker-differs"
 	WorkerLost             Name = "worker-lost"
+	WorkerUnverified       Name = "worker-unverified"
 )
 
 // Names returns all names, sorted.
@@ -143,7 +145,8 @@ func Names() []Name {
 		NoMatch, NoStandby, NotText, OtherSystem, OutsideLimit, OverwrittenField, OverwrittenFile, PackageLists, PackagesInstalling, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
 		RepositoryEnabled, RulesAtBoot, RuntimeChange, SecretInUnit, SecretPlaceholder, SecretShown, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,
 		SubmountFlags, SysctlAtBoot, TaskOrder, UFWRuleKept, UnboundParameters, UncheckedDaemon, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnprotectedLogin, UnprotectedReboot, UnreachableAccount, UnreachedTask,
-		UnreviewedChange, UnselectedResult, UntestedAnsible, UnusedAcceptance, UnusedCASetting, UnusedVariable, UnwritableState, VarsPlugin, VaryingTask, WorkerLost,
+		UnreviewedChange, UnselectedResult, UntestedAnsible, UnusedAcceptance, UnusedCASetting, UnusedVariable, UnwritableState, VarsPlugin, VaryingTask,
+		WorkerDiffers, WorkerLost, WorkerUnverified,
 	}
 }
 

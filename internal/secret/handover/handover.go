@@ -18,6 +18,8 @@ type Ledger struct {
 	worker  bool
 	applies bool // so a secret that a worker makes up would reach hosts
 
+	frozen atomic.Bool
+
 	mu     sync.Mutex
 	values map[string][]byte
 }
@@ -29,7 +31,7 @@ func Adopt(values map[string][]byte, applies bool) *Ledger {
 
 // Note records a secret that a recipe has got on a client.
 func (l *Ledger) Note(name, value string) {
-	if l == nil || l.worker {
+	if l == nil || l.worker || l.frozen.Load() {
 		return
 	}
 	l.mu.Lock()
@@ -38,6 +40,12 @@ func (l *Ledger) Note(name, value string) {
 		l.values = map[string][]byte{}
 	}
 	l.values[name] = []byte(value)
+}
+
+// Freeze lets a client read secrets without handing them over, and keeps it from creating one, until it calls thaw.
+func (l *Ledger) Freeze() (thaw func()) {
+	l.frozen.Store(true)
+	return func() { l.frozen.Store(false) }
 }
 
 // All returns the secrets so far.
@@ -56,8 +64,11 @@ func (l *Ledger) Given(name string) (value string, ok bool) {
 	return string(given), ok
 }
 
-// MayCreate returns an error if a new secret would reach hosts and then be lost.
+// MayCreate returns an error if a new secret would reach hosts and then be lost, or if the ledger is frozen.
 func (l *Ledger) MayCreate(name string) error {
+	if l != nil && l.frozen.Load() {
+		return fmt.Errorf("secret %q does not exist there", name)
+	}
 	if l != nil && l.applies {
 		return fmt.Errorf("secret %q does not exist on this worker, and a worker cannot create one; the client has only sent the secrets that "+
 			"the recipes ask for before any fact is known: ask for it before the first fact, or put the same value in the store of every worker", name)
@@ -65,9 +76,9 @@ func (l *Ledger) MayCreate(name string) error {
 	return nil
 }
 
-// MayWrite returns an error on a worker.
+// MayWrite returns an error on a worker, or if the ledger is frozen.
 func (l *Ledger) MayWrite() error {
-	if l != nil && l.worker {
+	if l != nil && (l.worker || l.frozen.Load()) {
 		return errors.New("a worker of a distributed run cannot change its secret store")
 	}
 	return nil

@@ -104,7 +104,7 @@ func (c client) Next(ctx context.Context) (durable.Page, error) { return c.reade
 
 // collect takes the events from the journal, as a client does, and the state of the hosts from a worker.
 func (w *world) collect(last *worker, queues ...string) {
-	_, err := journal.Follow(w.t.Context(), client{reader: &worker{pages: last.pages}}, queues, w.check, w.lab)
+	_, err := journal.Follow(w.t.Context(), client{reader: &worker{pages: last.pages}}, queues, w.check, nil, w.lab)
 	w.expect("error of the client", err, nil)
 	w.fleet = last.fleet
 }

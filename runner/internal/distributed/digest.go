@@ -21,12 +21,22 @@ import (
 //
 // It covers secrets too, so it must be kept like one. It changes between releases.
 func Digest(play *recipes.Play, selected func(string) bool) (string, error) {
-	sum, d, local := sha256.New(), newDescriber(), localPaths(play.Inventory)
+	return digestOf(newWalk(play, selected))
+}
+
+// DigestWithGuesses is like [Digest], but also covers what functions of After add for a success without output.
+func DigestWithGuesses(play *recipes.Play, selected func(string) bool) (string, error) {
+	w := newWalk(play, selected)
+	w.guesses = true
+	return digestOf(w)
+}
+
+func digestOf(w *walk) (string, error) {
+	sum, d, local := sha256.New(), newDescriber(), localPaths(w.play.Inventory)
 	flush := func() {
 		_, _ = sum.Write(d.out) // never fails
 		d.out = d.out[:0]
 	}
-	w := newWalk(play, selected)
 	w.stage = func(s *recipes.Stage, late *program.Step) {
 		d.describe(s).describe(late)
 		w.inventory = w.inventory || late != nil // which has the order of the hosts

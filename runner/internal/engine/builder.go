@@ -171,6 +171,7 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 	if b.idle > maxIdle {
 		return nil, nil, errors.New("the recipe keeps adding stages for results of tasks that do not run: check Result.Err and Result.Skipped")
 	}
+	b.showToClient(play)
 	b.last = play
 	b.sideBuilt = false
 	b.late = lateWork{first: len(b.done), reads: reads, spare: &sideBuild{Play: b.spare}}

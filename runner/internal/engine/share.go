@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -26,6 +27,8 @@ type share struct {
 	queues    []string
 	digest    string // that the next play must have; empty after the first
 	manifests map[string][]byte
+	partial   bool // see [distributed.IsPartial]
+	plays     int  // that have been about to run
 }
 
 // Serve is like [Engine.Apply] for one worker of a distributed run. The client has built the
@@ -117,8 +120,30 @@ func (r *run) agree(play *recipes.Play) error {
 	case len(s.peers.Log.Past.Workers) > 0:
 		r.events.Warn(warning.WorkerLost.Labelf("the worker of queue %s was lost, and another has taken over", s.peers.Queue))
 	}
+	if s.digest != "" {
+		s.partial = distributed.IsPartial(play)
+	}
 	s.digest = ""
 	return r.fleet.Agree(digest)
+}
+
+// showToClient records a play that is about to run, unless the client's request has covered all of it.
+func (b *builder) showToClient(play *recipes.Play) {
+	s := b.run.engine.share
+	if s == nil || !s.partial {
+		return
+	}
+	shown := journal.Build{Number: s.plays, HasFacts: s.peers.Queue == s.queues[0], Facts: recipes.Facts{}}
+	s.plays++
+	for host, facts := range b.facts {
+		if shown.HasFacts {
+			shown.Facts[host] = maps.Clone(facts)
+		}
+	}
+	b.collected.Isolate(func() {
+		shown.Digest, _ = distributed.DigestWithGuesses(play, b.run.fleet.Selected) // [run.agree] has reported an error
+	})
+	s.peers.Log.Built(shown)
 }
 
 // otherPlayError says that a worker has built a different play from the client.

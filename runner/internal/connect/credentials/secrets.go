@@ -122,14 +122,14 @@ func (s *Secrets) ensure(ctx context.Context, name string, create func() (sh.Sec
 }
 
 func (s *Secrets) create(ctx context.Context, name string, size int) (sh.Secret, error) {
+	refusal := s.ledger.MayCreate(name)
 	switch {
 	case size <= 0:
 		return sh.Secret{}, fmt.Errorf("secret %q does not exist, and cannot be created with %d bytes", name, size)
+	case refusal != nil:
+		return sh.Secret{}, refusal
 	case !s.dryRun:
 		return s.source.Create(ctx, name, size)
-	}
-	if err := s.ledger.MayCreate(name); err != nil {
-		return sh.Secret{}, err
 	}
 	value := make([]byte, size)
 	_, _ = rand.Read(value) // never fails

@@ -14,10 +14,18 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
+// Comparer compares the plays of workers with the client's.
+type Comparer interface {
+	Compare(ctx context.Context, queue string, theirs Build)
+
+	// Err returns why the differences so far fail the run, or nil.
+	Err() error
+}
+
 // Follow reports the events of a run from its start, and returns its outcome. If the context
 // is canceled, it cancels the run and goes on to its end, unless the cause is
-// [durable.ErrDetached]. The workers have masked the events.
-func Follow(ctx context.Context, run durable.Run, queues []string, check bool, out report.Reporter) (report.Summary, error) {
+// [durable.ErrDetached]. The workers have masked the events. Plays may be nil.
+func Follow(ctx context.Context, run durable.Run, queues []string, check bool, plays Comparer, out report.Reporter) (report.Summary, error) {
 	reading, stop := context.WithCancelCause(context.WithoutCancel(ctx))
 	defer stop(nil)
 	defer context.AfterFunc(ctx, func() {
@@ -27,7 +35,7 @@ func Follow(ctx context.Context, run durable.Run, queues []string, check bool, o
 			stop(fmt.Errorf("the run could not be canceled, and may go on: %w", err))
 		}
 	})()
-	f := follower{out: out, warned: map[string]bool{}, workers: map[string]bool{}, endings: map[string]Ending{}, failures: map[string]error{}}
+	f := follower{out: out, plays: plays, warned: map[string]bool{}, workers: map[string]bool{}, endings: map[string]Ending{}, failures: map[string]error{}}
 	for len(f.endings) < len(queues) {
 		next, err := run.Next(reading)
 		if err == io.EOF {
@@ -37,7 +45,7 @@ func Follow(ctx context.Context, run durable.Run, queues []string, check bool, o
 			err = context.Cause(reading)
 		}
 		if err == nil {
-			err = f.read(next)
+			err = f.read(ctx, next)
 		}
 		if err != nil {
 			if !check {
@@ -51,6 +59,7 @@ func Follow(ctx context.Context, run durable.Run, queues []string, check bool, o
 
 type follower struct {
 	out      report.Reporter
+	plays    Comparer          // may be nil
 	warned   map[string]bool   // every worker finds the same problems in the play
 	workers  map[string]bool   // that have written a page
 	endings  map[string]Ending // by queue
@@ -61,7 +70,7 @@ type follower struct {
 	last     time.Time
 }
 
-func (f *follower) read(next durable.Page) error {
+func (f *follower) read(ctx context.Context, next durable.Page) error {
 	if _, ended := f.endings[next.Queue]; ended {
 		return nil
 	}
@@ -95,6 +104,13 @@ func (f *follower) read(next durable.Page) error {
 	}
 	if p.Ending != nil {
 		f.endings[next.Queue] = *p.Ending
+	}
+	if err != nil || f.plays == nil {
+		return err
+	}
+	builds, err := expand[Build](p.Builds)
+	for _, b := range builds {
+		f.plays.Compare(ctx, next.Queue, b)
 	}
 	return err
 }
@@ -134,6 +150,9 @@ func (f *follower) finish(ctx context.Context, queues []string, check bool) (rep
 	err := errors.Join(errs...)
 	if err == nil {
 		err = errors.Join(aborted...)
+	}
+	if err == nil && f.plays != nil {
+		err = f.plays.Err()
 	}
 	// A worker that has died or left may have made changes that no event shows.
 	left := len(f.failures) > 0 || len(aborted) > 0 || len(f.endings) < len(queues)

@@ -254,6 +254,13 @@ func (l *Log) Save(p Progress, urgent bool) {
 	}
 }
 
+// Built records a play for the client. The log keeps its facts, so they must not change.
+func (l *Log) Built(b Build) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.open.builds = append(l.open.builds, b)
+}
+
 // FailAtEnd records an error that the worker keeps for the end of the run, since a successor may not find it again.
 func (l *Log) FailAtEnd(err error) {
 	l.mu.Lock()

@@ -9,7 +9,6 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/localos/gitrepo"
-
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 )
 
@@ -27,6 +26,7 @@ type page struct {
 	FailsAtEnd *fault.Portable // see [Log.FailAtEnd]
 
 	Events   []byte // for the client
+	Builds   []byte // likewise
 	Shared   []byte // for all workers
 	Progress []byte // for the queue's next worker
 }
@@ -37,6 +37,7 @@ type draft struct {
 	cutsOff    bool
 	failsAtEnd *fault.Portable
 	events     []event
+	builds     []Build
 	shared     []shared
 	progress   []Progress
 
@@ -45,7 +46,7 @@ type draft struct {
 
 func newDraft() *draft { return &draft{stored: make(chan struct{})} }
 
-func (d *draft) empty() bool { return len(d.events)+len(d.shared)+len(d.progress) == 0 }
+func (d *draft) empty() bool { return len(d.events)+len(d.builds)+len(d.shared)+len(d.progress) == 0 }
 
 // encoder turns drafts into pages. It keeps its compressor, which is costly to create.
 type encoder struct {
@@ -55,7 +56,10 @@ type encoder struct {
 
 func (e *encoder) encode(d *draft) ([]byte, error) {
 	p := page{Worker: e.worker, Ending: d.ending, CutsOff: d.cutsOff, FailsAtEnd: d.failsAtEnd}
-	if err := errors.Join(compress(e, d.events, &p.Events), compress(e, d.shared, &p.Shared), compress(e, d.progress, &p.Progress)); err != nil {
+	err := errors.Join(
+		compress(e, d.events, &p.Events), compress(e, d.builds, &p.Builds), compress(e, d.shared, &p.Shared), compress(e, d.progress, &p.Progress),
+	)
+	if err != nil {
 		return nil, err
 	}
 	return marshal(p)

@@ -199,6 +199,16 @@ const (
 	CallValue     = "value"
 )
 
+// Build is a play that a worker is about to run, for the client to compare with its own.
+type Build struct {
+	Number int // of the plays that have run before
+	Digest string
+
+	// Only the first queue sends the facts, which are the same for all.
+	HasFacts bool
+	Facts    map[string]map[string]string
+}
+
 // Ending is the last record of a worker.
 type Ending struct {
 	Summary *report.Summary // of its own hosts; nil if it has not got as far as contacting any

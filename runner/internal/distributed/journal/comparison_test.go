@@ -1,0 +1,196 @@
+package journal_test
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"io/fs"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/internal/program/durable"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/facts"
+	"github.com/hrun-dev/hrun/recipes/secrets"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/tasks/command"
+)
+
+const (
+	differs    = "does other work than the client would"
+	unverified = "the workers' play is not verified"
+)
+
+// copyOf returns the queue whose copy of the project a build reads, or "client".
+func copyOf(p *recipes.Play) string {
+	w := durable.WorkerOf(p.Context())
+	if w == nil {
+		return "client"
+	}
+	return w.Queue
+}
+
+// release is what a copy of the project ships.
+type release func(p *recipes.Play) string
+
+// oldOn returns a release that is out of date in some queues.
+func oldOn(queues string) release {
+	return func(p *recipes.Play) string {
+		if len(copyOf(p)) == 1 && strings.Contains(queues, copyOf(p)) {
+			return "old"
+		}
+		return "new"
+	}
+}
+
+func (l *lab) afterAFact(r release) setup {
+	answer := facts.Fact[string]{Name: "answer", Probe: "echo yes", Parse: func(printed string) (string, error) { return printed, nil }}
+	return stages(func(p *recipes.Play) {
+		p.Stage("ship", l.hosts, role(func(h *recipes.Host) {
+			_, known := answer.Of(h)
+			if known {
+				h.Do(word{l.path(h.Name, "release"), r(p)})
+			}
+		}))
+	})
+}
+
+func (l *lab) afterAResult(r release) setup {
+	return stages(func(p *recipes.Play) {
+		var step recipes.Step
+		p.Stage("ask", l.hosts, role(func(h *recipes.Host) { step = h.Task(command.Read{Name: "ask", Script: "echo yes"}) }))
+		_, known := p.Result(step)
+		if known {
+			p.Stage("ship", l.hosts, role(func(h *recipes.Host) { h.Do(word{l.path(h.Name, "release"), r(p)}) }))
+		}
+	})
+}
+
+func (l *lab) inAfter(r release) setup {
+	return stages(func(p *recipes.Play) {
+		p.Stage("ship", l.hosts, role(func(h *recipes.Host) {
+			h.After(h.Task(command.Read{Name: "ask", Script: "echo yes"}), func(h *recipes.Host, _ recipes.Result) error {
+				h.Do(word{l.path(h.Name, "release"), r(p)})
+				return nil
+			})
+		}))
+	})
+}
+
+func (l *lab) distribute(s setup) outcome { return l.run(l.engine(s).Client(l.t.Context()), s) }
+
+func (l *lab) addVariables(lines string) {
+	text, err := os.ReadFile(l.path("hosts.ini"))
+	if err != nil {
+		l.t.Fatal(err)
+	}
+	l.write(string(text)+"[all:vars]\n"+lines, "hosts.ini")
+	l.inv = recipes.Must(inventory.Load(l.path("hosts.ini")))
+	l.hosts = l.inv.Hosts()
+}
+
+func TestClientFindsWorkersWithAnOldCopy(t *testing.T) {
+	for name, shape := range map[string]func(*lab, release) setup{"fact": (*lab).afterAFact, "result": (*lab).afterAResult, "After": (*lab).inAfter} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			l := newLab(t)
+			l.addVariables("hrun_strict_recipes=true\n")
+			got := l.distribute(shape(l, oldOn("")))
+			if got.Status != 0 || got.mentions("warning") || l.files()["/b2/release"] != "new" {
+				t.Errorf("with current workers: %+v", got)
+			}
+			got = l.distribute(shape(l, oldOn("ab")))
+			if got.Status == 0 || !got.mentions("queue a "+differs) || !got.mentions("queue b "+differs) {
+				t.Errorf("with old workers: %+v", got)
+			}
+		})
+	}
+}
+
+func TestOnlyTheOldWorkerIsNamed(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	got := l.distribute(l.inAfter(oldOn("b")))
+	if got.Status != 0 || got.mentions("queue a "+differs) || !got.mentions("queue b "+differs) {
+		t.Errorf("got %+v", got)
+	}
+}
+
+func TestADifferenceCanBeAccepted(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	l.addVariables("hrun_strict_recipes=true\nhrun_accept_warnings=['worker-differs']\n")
+	got := l.distribute(l.afterAFact(oldOn("ab")))
+	if got.Status != 0 || got.mentions(differs) {
+		t.Errorf("got %+v", got)
+	}
+}
+
+func TestAVaryingPlayIsNoProofOfAnOldCopy(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	l.addVariables("hrun_strict_recipes=true\n")
+	got := l.distribute(l.inAfter(func(*recipes.Play) string { return rand.Text() }))
+	if got.Status != 0 || got.mentions(differs) || !got.mentions(unverified+", since it differs in each build") {
+		t.Errorf("got %+v", got)
+	}
+}
+
+func TestAFileThatTheRunMakesIsNoProofOfAnOldCopy(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	ship := l.afterAFact(oldOn("ab"))
+	s := setup{recipe: recipe(func(p *recipes.Play) error {
+		p.Stage("build", l.hosts[:1], role(func(h *recipes.Host) { h.Do(command.Read{Name: "build", Script: "true"}) }))
+		return ship.recipe.Build(p)
+	})}
+	got := l.distribute(s)
+	if got.Status != 0 || got.mentions(differs) || !got.mentions(unverified) {
+		t.Errorf("got %+v", got)
+	}
+}
+
+func TestComparisonCreatesNoSecret(t *testing.T) {
+	for _, commandLine := range []bool{false, true} {
+		l := newLab(t)
+		own, workers := secrets.New(l.path("client"), false), secrets.New(l.path("workers"), false)
+		password := recipes.Must(workers.Password("db"))
+		s := l.afterAFact(func(p *recipes.Play) string { return p.Password("db").Reveal() })
+		s.options = runner.Options{Secrets: own, CommandLine: commandLine}
+		e := l.engine(s)
+		e.Work = func(ctx context.Context, queue string) error {
+			theirs := setup{options: runner.Options{Secrets: secrets.New(l.path("workers"), false)}}
+			_, err := l.client(theirs, queue, nil).Apply(ctx, s.recipe)
+			return err
+		}
+		got := l.run(e.Client(t.Context()), s)
+		_, err := own.Get("db")
+		if got.Status != 0 || !got.mentions(`secret "db" does not exist`) || !errors.Is(err, fs.ErrNotExist) || l.files()["/a1/release"] != password.Reveal() {
+			t.Errorf("the client's store: %v; the run: %+v", err, got)
+		}
+
+		recipes.Must(own.Password("db"))
+		got = l.run(e.Client(t.Context()), s)
+		if !got.mentions(differs) {
+			t.Errorf("with another password: %+v", got)
+		}
+	}
+}
+
+func TestADetachedRunSaysThatItIsNotVerified(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	detaching := durable.WithClient(t.Context(), &durable.Client{
+		Start: func(context.Context, durable.Request) (durable.Run, error) { return nil, durable.ErrDetached },
+	})
+	for want, s := range map[bool]setup{true: l.afterAFact(oldOn("")), false: l.held()} {
+		warned := false
+		s.options.Warn = func(w error) { warned = warned || strings.Contains(w.Error(), "[worker-unverified]") }
+		_, err := l.client(s, "", nil).Apply(detaching, s.recipe)
+		if !errors.Is(err, durable.ErrDetached) || warned != want {
+			t.Errorf("got %v and a warning: %t, want %t", err, warned, want)
+		}
+	}
+}
