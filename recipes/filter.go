@@ -68,6 +68,7 @@ func (f Filter) build(ctx context.Context, known Facts, inv *inventory.Inventory
 	program.OutlineOf(p.ctx).UsedFacts = func() []program.UsedFact { return p.asked.used }
 	program.OutlineOf(p.ctx).Targets = p.targets
 	program.OutlineOf(p.ctx).ListsFiles = func() bool { return p.sourceHas(listing()) || program.OutlineOf(p.ctx).Access >= fileaccess.Reads }
+	program.OutlineOf(p.ctx).ReadsFiles = p.mayReadLocalFiles
 	program.OutlineOf(p.ctx).Overwrites = p.overwrites
 	program.OutlineOf(p.ctx).HasUserCode = func() bool { return len(p.sourceFiles()) > 0 }
 	program.OutlineOf(p.ctx).HasSource = p.hasSource

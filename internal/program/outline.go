@@ -42,6 +42,8 @@ type Outline struct {
 
 	ListsFiles func() bool // reports whether the source of its steps seems to read a directory, or a file that may list others
 
+	ReadsFiles func() bool // reports whether that source reads any local file, or is missing
+
 	Overwrites func() bool // reports whether a build in that source seems to remove or overwrite files
 
 	HasUserCode func() bool // reports whether it has a stage or a step from outside hrun
@@ -131,6 +133,7 @@ func OutlineOf(ctx context.Context) *Outline {
 			Hides:            func() bool { return false },
 			HasUserCode:      func() bool { return false },
 			HasSource:        func() bool { return false },
+			ReadsFiles:       func() bool { return false },
 			ListsFiles:       func() bool { return false },
 			MayWaitInLoop:    func() bool { return false },
 			Overwrites:       func() bool { return false },

@@ -30,11 +30,11 @@ type Comparison struct {
 	Queues   []string
 	Events   *event.Emitter // gets the warnings
 
-	builds map[int]*build // by number
+	builds map[int]*claims // by number
 }
 
-// build is one that all workers have made.
-type build struct {
+// claims is what the workers have recorded of one play.
+type claims struct {
 	facts    recipes.Facts // nil until the first queue has sent them
 	waiting  []claim       // for those
 	verdicts map[string]verdict
@@ -51,10 +51,10 @@ type verdict struct {
 // Compare implements [journal.Comparer].
 func (c *Comparison) Compare(ctx context.Context, queue string, theirs journal.Build) {
 	if c.builds == nil {
-		c.builds = map[int]*build{}
+		c.builds = map[int]*claims{}
 	}
 	if c.builds[theirs.Number] == nil {
-		c.builds[theirs.Number] = &build{verdicts: map[string]verdict{}}
+		c.builds[theirs.Number] = &claims{verdicts: map[string]verdict{}}
 	}
 	b := c.builds[theirs.Number]
 	b.waiting = append(b.waiting, claim{queue, theirs.Digest})
@@ -124,7 +124,7 @@ func (c *Comparison) report(queue string, v verdict) {
 	switch {
 	case v.differs:
 		c.Events.Warn(warning.WorkerDiffers.Labelf("the worker of queue %s does other work than the client would, so its hosts may get old files or values; "+
-			"give it the client's program, project, secrets and version of Go, and apply again", queue))
+			"give it the client's program, project, secrets and Go toolchain, and apply again", queue))
 	case v.unknown != "":
 		c.Events.Warn(warning.WorkerUnverified.Label("the workers' play is not verified, since " + v.unknown))
 	}

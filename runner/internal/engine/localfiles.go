@@ -34,6 +34,7 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 		return false, nil
 	}
 	c.noteWritingReads(reads)
+	c.warnOfUnsharedFiles()
 	if len(c.changes) > 0 {
 		c.watchWrites()
 		c.saved.NoteChange()

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/config/roster"
 	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/durable"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
@@ -144,6 +145,26 @@ func (b *builder) showToClient(play *recipes.Play) {
 		shown.Digest, _ = distributed.DigestWithGuesses(play, b.run.fleet.Selected) // [run.agree] has reported an error
 	})
 	s.peers.Log.Built(shown)
+}
+
+// warnOfUnsharedFiles follows a stage that may have made files on this worker. No build shows what a function that
+// runs later reads on another one.
+func (c *comparison) warnOfUnsharedFiles() {
+	s := c.run.engine.share
+	makesFiles := func(l converge.LocalChange) bool { return l.Auxiliary && !l.Delegated && l.MayWrite() }
+	if s == nil || !s.peers.Several || !slices.ContainsFunc(c.changes, makesFiles) || !program.OutlineOf(c.last.Context()).ReadsFiles() {
+		return
+	}
+	for i := c.at + 1; i < len(c.last.Stages); i++ {
+		for _, step := range stepsOf(c.last, i) {
+			h := c.run.fleet.Lookup(step.Host)
+			if step.Late && !step.BuiltIn && h != nil && h.Elsewhere() {
+				c.run.events.Warn(warning.LocalFile.Labelf("stage %s has run only on the worker of queue %s, so if %s reads its files, other queues get their old ones; "+
+					"make the files before the run, and give them to all workers", c.done[c.at].Name, s.peers.Queue, step.Line))
+				return
+			}
+		}
+	}
 }
 
 // otherPlayError says that a worker has built a different play from the client.

@@ -16,6 +16,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/secrets"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 const (
@@ -191,6 +192,28 @@ func TestADetachedRunSaysThatItIsNotVerified(t *testing.T) {
 		_, err := l.client(s, "", nil).Apply(detaching, s.recipe)
 		if !errors.Is(err, durable.ErrDetached) || warned != want {
 			t.Errorf("got %v and a warning: %t, want %t", err, warned, want)
+		}
+	}
+}
+
+func TestAFileThatOnlyOneQueueGetsIsADoubt(t *testing.T) {
+	for host, warns := range map[int]bool{2: false, 1: true} { // a2 and b1
+		l := newLab(t)
+		l.write("old", "page")
+		got := l.distribute(stages(func(p *recipes.Play) {
+			p.Stage("build", []inventory.Host{recipes.ControlNode(p.Inventory)}, role(func(h *recipes.Host) {
+				h.Do(command.Run{Name: "render", Script: "printf new >" + sh.Word(l.path("page"))})
+			}))
+			p.Stage("ship", l.hosts[host:host+1], role(func(h *recipes.Host) {
+				h.After(h.Task(command.Read{Name: "ask", Script: "true"}), func(h *recipes.Host, _ recipes.Result) error {
+					page, err := os.ReadFile(l.path("page"))
+					h.Do(word{l.path(h.Name, "page"), string(page)})
+					return err
+				})
+			}))
+		}))
+		if got.mentions("stage build has run only on the worker of queue a") != warns {
+			t.Errorf("for %s: %+v", l.hosts[host].Name, got)
 		}
 	}
 }
