@@ -88,7 +88,11 @@ done`
 // look also prints "stale" if the file exists, and the unit was loaded without it. systemd does not
 // ask for a reload then if the directory is new. Any file of that name counts, since it may hide this one.
 func (d DropIn) look() sh.Script {
-	return look(d.Unit, "", `case $shown in
+	unit := d.Unit
+	if prefix, isPrefix := strings.CutSuffix(unit, "-.slice"); isPrefix { // systemd cannot load that name, and always calls it stale
+		unit = strings.ReplaceAll(prefix, `\`, `\\`) + "-?*.slice"
+	}
+	return look(unit, "", `case $shown in
 *`+sh.Word("/"+d.Name+".conf")+`*) ;;
 *LoadState=loaded*DropInPaths=*) [ ! -f `+sh.Word(d.path())+` ] || stale=stale ;;
 esac

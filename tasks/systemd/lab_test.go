@@ -75,6 +75,16 @@ echo good | tee /etc/db-main >/etc/db-extra && systemctl daemon-reload && system
 	t.Run("part that ends", b.testPartThatEnds)
 	t.Run("timers", b.testTimers)
 	t.Run("impossible states", b.testImpossibleStates)
+	t.Run("drop-in for several slices", b.testSliceDropIn)
+}
+
+func (b box) testSliceDropIn(t *testing.T) {
+	limit := systemd.DropIn{Unit: "user-.slice", Name: "tasks", Body: "[Slice]\nTasksMax=4321\n"}
+	b.Sh("box", "systemctl start user-4242.slice")
+	b.passes(t, do(limit))
+	b.Sh("box", "systemctl show -p TasksMax user-4242.slice | grep -x TasksMax=4321")
+	limit.Body, limit.Absent = "", true
+	b.passes(t, do(limit))
 }
 
 // testImpossibleStates has the failures that a simulation predicts from a unit's file.
