@@ -18,10 +18,13 @@ func (Firewall) Effects(string) tasks.Effects {
 }
 
 // Effects implements [tasks.Declarer].
-func (r Rule) Effects(string) tasks.Effects {
+func (r Rule) Effects(got string) tasks.Effects {
 	// Rules do not read the files that they all write, or each would wait for the others.
 	e := effect.Manages(rules.Of(strings.Join([]string{r.Port, r.App, r.From, r.FromPort, r.To, r.In, r.Out}, "|")))
 	e.Alters = append(e.Alters, tasks.Path.Of(strings.Fields(files)...)...)
+	if isUnfinished(got) { // only the first task reloads them
+		e.Reads = append(e.Reads, tasks.Path.Of(strings.Fields(files)...)...)
+	}
 	if r.App != "" {
 		e.Reads = append(e.Reads, tasks.Tree.Of("/etc/ufw/applications.d")...)
 	}

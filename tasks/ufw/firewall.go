@@ -1,8 +1,8 @@
 // Package ufw manages the Uncomplicated Firewall of Debian and Ubuntu. Its tasks need root.
 // If ufw is not installed, Plan returns an error, so check mode waits for its package.
 //
-// If a task is interrupted or times out, ufw gets ten seconds to finish. If ufw itself fails or is
-// killed, the kernel may lack rules that its files have. The tasks do not detect that; run "ufw reload".
+// If a task is interrupted or times out, ufw gets ten seconds to finish. If ufw fails or is killed,
+// the next task of this package loads the rules again.
 package ufw
 
 import (
@@ -91,7 +91,7 @@ func (f Firewall) Probe() sh.Script {
 	if f.Enabled != nil {
 		script += ` && status=$(ufw status) && printf '%s\n' "$status" | sed -n 's/^Status: /STATUS=/p'`
 	}
-	return ask.Probe(script, "ufw")
+	return ask.Probe(script+" && "+tellUnfinished, "ufw")
 }
 
 // Plan disables the firewall first, or enables it last.
@@ -112,28 +112,22 @@ func (f Firewall) Plan(got string) (c tasks.Change, err error) {
 		"active yes": "enabled", "active no": "active, but not at boot", "inactive yes": "inactive until the next boot",
 	}[found["STATUS"]+" "+found["ENABLED"]], "disabled")
 	if f.Enabled != nil && !*f.Enabled {
-		c.Differ("state", state, "disabled", uninterrupted("ufw disable"))
+		c.Differ("state", state, "disabled", marked("ufw disable"))
 	}
 	for _, p := range f.policies() {
 		if p.action != "" {
 			was := strings.NewReplacer("accept", "allow", "drop", "deny").Replace(found[p.variable])
-			c.Differ(p.direction, was, string(p.action), uninterrupted(sh.Cmd("ufw", "default", string(p.action), p.direction)))
+			c.Differ(p.direction, was, string(p.action), marked(sh.Cmd("ufw", "default", string(p.action), p.direction)))
 		}
 	}
 	if level := cmp.Or(found["LOGLEVEL"], "off"); f.Logging != "" && (f.Logging != "on" || level == "off") {
-		c.Differ("logging", level, f.Logging, uninterrupted(sh.Cmd("ufw", "logging", f.Logging)))
+		c.Differ("logging", level, f.Logging, marked(sh.Cmd("ufw", "logging", f.Logging)))
 	}
 	if f.Enabled != nil && *f.Enabled {
-		c.Differ("state", state, "enabled", uninterrupted("ufw --force enable"))
+		c.Differ("state", state, "enabled", marked("ufw --force enable"))
 	}
+	planReload(&c, answer)
 	return c, nil
-}
-
-// uninterrupted lets a command of ufw finish if the script is stopped. ufw writes its files, which
-// the probes read, and only then empties and refills its chains. In between, the host may accept
-// every connection, or none.
-func uninterrupted(command sh.Script) sh.Script {
-	return sh.Subshell("trap '' HUP TERM\n" + command)
 }
 
 // Sample simulates ufw as it is installed.

@@ -152,7 +152,7 @@ func (r Rule) Probe() sh.Script {
 		r.Absent = false
 		script += " && " + sh.Group(r.dryRun()) + ` 2>/dev/null | sed -n 's/^-/=/p'`
 	}
-	return ask.Probe(script, "ufw")
+	return ask.Probe(script+" && "+tellUnfinished, "ufw")
 }
 
 // allows reports whether an action, or a rule that starts with one, lets connections through.
@@ -186,7 +186,8 @@ func (r Rule) Plan(got string) (c tasks.Change, err error) {
 	if removed != nil {
 		r.Position = 0 // it stays where it is
 	}
-	c.Differ("rule", cmp.Or(strings.Join(removed, "\n"), "absent"), cmp.Or(strings.Join(added, "\n"), "absent"), uninterrupted(r.command()))
+	c.Differ("rule", cmp.Or(strings.Join(removed, "\n"), "absent"), cmp.Or(strings.Join(added, "\n"), "absent"), marked(r.command()))
+	planReload(&c, answer)
 	return c, nil
 }
 

@@ -1,10 +1,12 @@
 package ufw
 
 import (
+	"os"
 	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
@@ -67,6 +69,30 @@ func TestUFWFinishesDespiteASignal(t *testing.T) {
 			h := taskstest.NewHost(t, kind, map[string]string{"ufw": "kill -TERM $$; echo loaded"})
 			if r := h.Run(c.Script()); r.Stdout != "loaded\n" {
 				t.Errorf("%s, %s: ufw has not finished: %+v", task, kind, r)
+			}
+		}
+	}
+}
+
+func TestRulesAreLoadedAgainAfterUFWHasStopped(t *testing.T) {
+	for _, stop := range []string{"exit 1", "kill -KILL $$"} {
+		for _, kind := range taskstest.Kinds() {
+			h := taskstest.NewHost(t, kind, map[string]string{"ufw": `case $1 in default) ` + stop + ` ;; *) echo "$1" ;; esac`})
+			h.Shell.Env = append(h.Shell.Env, "hrun_state="+h.Root+"/state")
+			h.Run(marked("ufw default deny incoming"))
+			h.Run(marked("ufw logging off"))
+			got := "answered\n" + h.Run(tellUnfinished).Stdout
+			for _, task := range []tasks.Task{Rule{Port: "22"}, Firewall{}} {
+				c, err := task.Plan(got)
+				if err != nil || taskstest.Differences(c) != "loading of the rules: unfinished -> finished\n" {
+					t.Fatalf("%s, %s, %s: %q, %v", stop, kind, task, taskstest.Differences(c), err)
+				}
+			}
+			c, _ := Firewall{}.Plan(got)
+			r := h.Run(sh.Script(strings.ReplaceAll(string(c.Script()), "/lib/ufw", h.Root)))
+			left, err := os.ReadDir(h.Root + "/state")
+			if r.Stdout != "reload\n" || err != nil || len(left) > 0 {
+				t.Errorf("%s, %s: %+v, and the state has %v, %v", stop, kind, r, left, err)
 			}
 		}
 	}
