@@ -13,7 +13,8 @@ const rules tasks.Kind = "ufw rule"
 // Effects implements [tasks.Declarer].
 func (Firewall) Effects(string) tasks.Effects {
 	e := effect.Manages(tasks.Path.Of("/etc/default/ufw", "/etc/ufw/ufw.conf"))
-	e.Alters = append(e.Alters, tasks.Kind("ufw setting").All()...) // in the kernel
+	e.Alters = append(e.Alters, tasks.Kind("ufw setting").All()...)         // in the kernel
+	e.Alters = append(e.Alters, tasks.Path.Of(strings.Fields(files)...)...) // they have the rules for logging
 	return e
 }
 

@@ -2,6 +2,7 @@ package ufw
 
 import (
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -94,6 +95,16 @@ func TestRulesAreLoadedAgainAfterUFWHasStopped(t *testing.T) {
 			if r.Stdout != "reload\n" || err != nil || len(left) > 0 {
 				t.Errorf("%s, %s: %+v, and the state has %v, %v", stop, kind, r, left, err)
 			}
+		}
+	}
+}
+
+// Otherwise the next change of a rule would report the files as edited on the host.
+func TestSettingsAlterTheFilesOfTheRules(t *testing.T) {
+	alters := Firewall{Logging: "high"}.Effects("").Alters
+	for _, file := range tasks.Path.Of(strings.Fields(files)...) {
+		if !slices.Contains(alters, file) {
+			t.Errorf("%v lacks %v", alters, file)
 		}
 	}
 }

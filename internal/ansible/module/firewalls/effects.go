@@ -80,6 +80,7 @@ func (f Firewall) Effects(got string) effect.Effects {
 	for _, file := range m.files {
 		e.Alters = append(e.Alters, effect.Tree.Of(file.Name)...)
 	}
+	e.Alters = append(e.Alters, effect.Path.Of("/etc/ufw/user.rules", "/etc/ufw/user6.rules")...) // they have the rules for logging
 	return e
 }
 
