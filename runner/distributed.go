@@ -6,11 +6,13 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/durable"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/distributed"
 	"github.com/hrun-dev/hrun/runner/internal/distributed/journal"
 	"github.com/hrun-dev/hrun/runner/internal/engine"
+	"github.com/hrun-dev/hrun/runner/internal/engine/kept"
 	"github.com/hrun-dev/hrun/runner/internal/event"
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -33,21 +35,35 @@ func (j *Job) distribute(ctx context.Context, pass jobPass, review reviewed, out
 	if err != nil {
 		return Result{Check: pass.check}, j.request.abort(err)
 	}
+	if j.request.accepts("", warning.WorkerDiffers) && j.request.accepts("", warning.WorkerUnverified) {
+		return follow(ctx, run, req, j.request.warnings, nil, out)
+	}
 	compare := func(events report.Reporter) journal.Comparer { return j.comparison(ctx, req.Queues, events) }
 	return follow(ctx, run, req, j.request.warnings, compare, out)
 }
 
-// comparison builds the plays of workers as they do: without creating a secret. The job keeps its own play.
+// comparison builds the plays of workers. That leaves the job, its recipes and its secrets as they are.
 func (j *Job) comparison(ctx context.Context, queues []string, out report.Reporter) *distributed.Comparison {
 	q := j.request
 	events := &event.Emitter{Reporter: out, Accepted: q.accepts, Refused: q.refuses}
 	events.Mask.FollowSet(&q.mask.Set)
-	return &distributed.Comparison{Selected: j.Includes, Queues: queues, Events: events, Build: func(known recipes.Facts) (*recipes.Play, error) {
-		defer func(play *recipes.Play, facts recipes.Facts) { j.play, j.facts = play, facts }(j.play, j.facts)
+	build := func(known recipes.Facts) (*recipes.Play, error) {
+		play, err := j.buildOnce(ctx, known)
+		if err != nil {
+			return nil, splitError(err)[0]
+		}
+		return play, nil
+	}
+	isolate := func(calls func()) {
+		play, facts := j.play, j.facts
+		defer func() { j.play, j.facts = play, facts }()
 		thaw := q.secrets.Freeze()
 		defer thaw()
-		return j.buildOnce(ctx, known)
-	}}
+		var guard kept.Guard
+		guard.Watch(program.OutlineOf(play.Context()).Recipes)
+		guard.Isolate(calls)
+	}
+	return &distributed.Comparison{Build: build, Isolate: isolate, Selected: j.Includes, Queues: queues, Events: events}
 }
 
 // describe returns the request for the job's play, or why that cannot be distributed.

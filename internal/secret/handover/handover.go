@@ -55,19 +55,21 @@ func (l *Ledger) All() map[string][]byte {
 	return maps.Clone(l.values)
 }
 
-// Given returns a secret that the client has sent to this worker.
+// Given returns a secret that the client has sent, to a worker or to a client with a frozen ledger.
 func (l *Ledger) Given(name string) (value string, ok bool) {
-	if l == nil || !l.worker {
+	if l == nil || !l.worker && !l.frozen.Load() {
 		return "", false
 	}
-	given, ok := l.values[name] // which never change
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	given, ok := l.values[name]
 	return string(given), ok
 }
 
 // MayCreate returns an error if a new secret would reach hosts and then be lost, or if the ledger is frozen.
 func (l *Ledger) MayCreate(name string) error {
 	if l != nil && l.frozen.Load() {
-		return fmt.Errorf("secret %q does not exist there", name)
+		return fmt.Errorf("secret %q does not exist on the client", name)
 	}
 	if l != nil && l.applies {
 		return fmt.Errorf("secret %q does not exist on this worker, and a worker cannot create one; the client has only sent the secrets that "+

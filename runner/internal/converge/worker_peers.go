@@ -22,6 +22,8 @@ type Peers struct {
 	Abort   func(error)     // cancels it
 	Log     *journal.Log
 
+	Inventory *inventory.Inventory // may be nil
+
 	Queue   string
 	Several bool // the run has other queues
 

@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/distributed"
 	"github.com/hrun-dev/hrun/runner/internal/distributed/journal"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
@@ -234,11 +235,7 @@ func (h *Host) sumBranch(items []*item) error {
 		if it.sum != "" || it.directs() || it.silent() { // a nested branch has compared its own
 			continue
 		}
-		target := h.Name
-		if it.step.On != nil {
-			target = it.step.On.Name
-		}
-		it.sum = stepid.Of(it.step.Title, target, it.step.User, it.step.Task).Sum()
+		it.sum = distributed.SumOfStep(it.step, *cmp.Or(it.step.On, &h.inventory), h.fleet.peers.Inventory)
 		if h.recovered() {
 			key := it.journalKey()
 			was := cmp.Or(h.mirror.past.Verdicts[key].Sum, h.mirror.past.Intents[key].Sum)

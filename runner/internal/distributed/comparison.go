@@ -30,7 +30,11 @@ type Comparison struct {
 	Queues   []string
 	Events   *event.Emitter // gets the warnings
 
-	builds map[int]*claims // by number
+	// Isolate takes back what a function changes in the client's recipes.
+	Isolate func(func())
+
+	builds    map[int]*claims // the latest ones, by number
+	differing map[string]bool // the queues that need no further comparison
 }
 
 // claims is what the workers have recorded of one play.
@@ -51,8 +55,9 @@ type verdict struct {
 // Compare implements [journal.Comparer].
 func (c *Comparison) Compare(ctx context.Context, queue string, theirs journal.Build) {
 	if c.builds == nil {
-		c.builds = map[int]*claims{}
+		c.builds, c.differing = map[int]*claims{}, map[string]bool{}
 	}
+	delete(c.builds, theirs.Number-2) // workers keep in step
 	if c.builds[theirs.Number] == nil {
 		c.builds[theirs.Number] = &claims{verdicts: map[string]verdict{}}
 	}
@@ -66,11 +71,15 @@ func (c *Comparison) Compare(ctx context.Context, queue string, theirs journal.B
 		return
 	}
 	for _, claim := range b.waiting {
+		if c.differing[claim.queue] {
+			continue
+		}
 		v, known := b.verdicts[claim.digest]
 		if !known {
-			v = c.judge(ctx, b.facts, claim.digest)
+			v = c.judge(ctx, b.facts, claim.digest, theirs.Number > 0)
 			b.verdicts[claim.digest] = v
 		}
+		c.differing[claim.queue] = v.differs
 		if ctx.Err() == nil {
 			c.report(claim.queue, v)
 		}
@@ -81,7 +90,7 @@ func (c *Comparison) Compare(ctx context.Context, queue string, theirs journal.B
 // Err implements [journal.Comparer].
 func (c *Comparison) Err() error { return c.Events.Mask.Error(c.Events.Refusal()) }
 
-func (c *Comparison) judge(ctx context.Context, facts recipes.Facts, theirs string) verdict {
+func (c *Comparison) judge(ctx context.Context, facts recipes.Facts, theirs string, stagesHaveRun bool) verdict {
 	play, own, err := c.build(facts)
 	switch {
 	case err != nil:
@@ -90,6 +99,8 @@ func (c *Comparison) judge(ctx context.Context, facts recipes.Facts, theirs stri
 		return verdict{}
 	case mayMakeFiles(play):
 		return verdict{unknown: "it differs, but may depend on files that the run makes on the control node"}
+	case mayKeepResults(play, stagesHaveRun):
+		return verdict{unknown: "it differs, but may depend on what a function of After has kept"}
 	}
 	for range stepid.Confirmations(ctx) {
 		_, again, _ := c.build(facts)
@@ -101,14 +112,21 @@ func (c *Comparison) judge(ctx context.Context, facts recipes.Facts, theirs stri
 }
 
 func (c *Comparison) build(facts recipes.Facts) (play *recipes.Play, digest string, err error) {
-	play, err = c.Build(facts)
-	if err == nil {
-		err = Check(play, c.Selected, c.Queues) // it calls functions of After, as it has on the worker
-	}
-	if err == nil {
-		digest, err = DigestWithGuesses(play, c.Selected)
-	}
+	c.Isolate(func() {
+		play, err = c.Build(facts)
+		if err == nil {
+			err = Check(play, c.Selected, c.Queues) // it calls functions of After, as it has on the worker
+		}
+		if err == nil {
+			digest, err = DigestWithGuesses(play, c.Selected)
+		}
+	})
 	return play, digest, err
+}
+
+func mayKeepResults(play *recipes.Play, stagesHaveRun bool) bool {
+	outline := program.OutlineOf(play.Context())
+	return len(outline.Setters) > 0 || stagesHaveRun && outline.Hides()
 }
 
 func mayMakeFiles(play *recipes.Play) bool {

@@ -37,8 +37,13 @@ func digestOf(w *walk) (string, error) {
 		_, _ = sum.Write(d.out) // never fails
 		d.out = d.out[:0]
 	}
+	namesakes := map[string]int{}
 	w.stage = func(s *recipes.Stage, late *program.Step) {
 		d.describe(s).describe(late)
+		if namesakes[s.Name] > 0 { // earlier releases mix up such stages in their journals, so no worker may continue one of those
+			d.numbers(namesakes[s.Name])
+		}
+		namesakes[s.Name]++
 		w.inventory = w.inventory || late != nil // which has the order of the hosts
 	}
 	w.contact = func(c contact) error {
@@ -79,6 +84,17 @@ func digestOf(w *walk) (string, error) {
 	}
 	flush()
 	return hex.EncodeToString(sum.Sum(nil)), nil
+}
+
+// SumOfStep identifies the work of a step on a host, without its position. Like [Digest], it is the same on all
+// workers. The inventory may be nil.
+func SumOfStep(s *program.Step, on inventory.Host, inv *inventory.Inventory) string {
+	d := newDescriber()
+	if on.Connection.Kind == inventory.Local {
+		d.reword = localPaths(inv)
+	}
+	sum := sha256.Sum256(d.texts(s.Title, on.Name, s.User).describe(s.Task).out)
+	return hex.EncodeToString(sum[:16])
 }
 
 // Manifests returns those of the play's playbooks, by their digests; see [program.Sharing].

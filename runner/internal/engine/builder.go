@@ -259,7 +259,8 @@ func (b *builder) failure(err error) error {
 		return err
 	}
 	b.errAtEnd = cmp.Or(b.errAtEnd, err)
-	if b.errAtEnd != nil {
+	if b.errAtEnd != nil && !b.run.engine.share.failsAtEnd {
+		b.run.engine.share.failsAtEnd = true
 		b.run.engine.share.peers.Log.FailAtEnd(b.run.events.Mask.Error(b.errAtEnd))
 	}
 	return nil

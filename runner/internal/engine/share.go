@@ -30,6 +30,8 @@ type share struct {
 	manifests map[string][]byte
 	partial   bool // see [distributed.IsPartial]
 	plays     int  // that have been about to run
+
+	failsAtEnd bool // the journal says so; see [builder.failure]
 }
 
 // Serve is like [Engine.Apply] for one worker of a distributed run. The client has built the
@@ -49,8 +51,8 @@ func (e Engine) Serve(ctx context.Context, w *durable.Worker, digest string, inv
 	defer cancel(nil)
 	queues := w.Request.Queues
 	e.share = &share{queues: queues, digest: digest, manifests: w.Request.Manifests, peers: converge.Peers{
-		Context: run, Abort: func(why error) { cancel(&abortedError{why}) }, Log: log, Queue: w.Queue, Several: len(queues) > 1, Lookup: inv.Host,
-		QueueOf: func(h inventory.Host) (string, bool) { return QueueOf(h, queues) },
+		Context: run, Abort: func(why error) { cancel(&abortedError{why}) }, Log: log, Queue: w.Queue, Several: len(queues) > 1,
+		Inventory: inv, Lookup: inv.Host, QueueOf: func(h inventory.Host) (string, bool) { return QueueOf(h, queues) },
 	}}
 	e.Dialer, e.Reporter, e.Patient = withinQueues{e.Dialer, queues}, log, true
 	r := e.start(run)

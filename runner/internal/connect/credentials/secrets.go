@@ -148,7 +148,7 @@ func (p playSecrets) Secret(name string, size int) (sh.Secret, error) {
 // Password stores text if the source can. Otherwise the play derives it from random bytes.
 func (p playSecrets) Password(name string) (sh.Secret, error) {
 	store, ok := p.all.source.(*secrets.Store)
-	if !ok || p.all.dryRun {
+	if !ok || p.all.dryRun || p.all.ledger.MayCreate(name) != nil { // the store may have the ledger of another job
 		return p.Secret(name, secret.PasswordLength)
 	}
 	return p.all.ensure(p.ctx, name, func() (sh.Secret, error) { return store.Password(name) })

@@ -1,6 +1,7 @@
 package journal_test
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -167,6 +168,12 @@ func TestComparisonCreatesNoSecret(t *testing.T) {
 			return err
 		}
 		got := l.run(e.Client(t.Context()), s)
+		if !commandLine { // a second job takes the store over
+			ctx, c := e.Client(t.Context()), l.client(s, "", nil)
+			first := recipes.Must(c.Prepare(ctx, s.recipe))
+			recipes.Must(c.Prepare(ctx, s.recipe))
+			recipes.Must(first.Apply(ctx))
+		}
 		_, err := own.Get("db")
 		if got.Status != 0 || !got.mentions(`secret "db" does not exist`) || !errors.Is(err, fs.ErrNotExist) || l.files()["/a1/release"] != password.Reveal() {
 			t.Errorf("the client's store: %v; the run: %+v", err, got)
@@ -215,5 +222,100 @@ func TestAFileThatOnlyOneQueueGetsIsADoubt(t *testing.T) {
 		if got.mentions("stage build has run only on the worker of queue a") != warns {
 			t.Errorf("for %s: %+v", l.hosts[host].Name, got)
 		}
+	}
+}
+
+func TestComparisonUsesTheSecretsThatACheckHasMadeUp(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	ship := l.afterAFact(func(p *recipes.Play) string { return p.Password("db").Reveal() })
+	s := setup{check: true, options: runner.Options{CommandLine: true}, recipe: recipe(func(p *recipes.Play) error {
+		p.Password("db")
+		return ship.recipe.Build(p)
+	})}
+	got := l.distribute(s)
+	if got.Status != 0 || got.mentions("warning") {
+		t.Errorf("got %+v", got)
+	}
+}
+
+// collector keeps a result, and uses it in a later stage.
+type collector struct {
+	hosts   []inventory.Host
+	version string
+}
+
+func (c *collector) Build(p *recipes.Play) error {
+	var step recipes.Step
+	p.Stage("ask", c.hosts, role(func(h *recipes.Host) {
+		step = h.Task(command.Read{Name: "ask", Script: "echo 2"})
+		h.After(step, func(_ *recipes.Host, r recipes.Result) error {
+			c.version = cmp.Or(r.Stdout, c.version)
+			return nil
+		})
+	}))
+	_, known := p.Result(step)
+	if !known {
+		return nil
+	}
+	p.Stage("use", c.hosts, role(func(h *recipes.Host) {
+		h.After(h.Task(command.Read{Name: "wait", Script: "true"}), func(h *recipes.Host, _ recipes.Result) error {
+			h.Do(command.Read{Name: "use", Script: sh.Cmd("echo", c.version)})
+			return nil
+		})
+	}))
+	return nil
+}
+
+// runEach gives the client and each worker a recipe of its own, as separate processes have.
+func (l *lab) runEach(newRecipe func() recipes.Recipe, o runner.Options) outcome {
+	s := setup{recipe: newRecipe(), options: o}
+	e := l.engine(s)
+	e.Work = func(ctx context.Context, queue string) error {
+		_, err := l.client(s, queue, nil).Apply(ctx, newRecipe())
+		return err
+	}
+	return l.run(e.Client(l.t.Context()), s)
+}
+
+func TestAKeptResultIsNoProofOfAnOldCopy(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	got := l.runEach(func() recipes.Recipe { return &collector{hosts: []inventory.Host{l.hosts[0], l.hosts[2]}} }, runner.Options{})
+	if got.Status != 0 || got.mentions(differs) || !got.mentions("what a function of After has kept") {
+		t.Errorf("got %+v", got)
+	}
+}
+
+// peers collects facts in a field that a task of a destructive stage holds.
+type peers struct {
+	l    *lab
+	seen map[string]string
+}
+
+type peersFile struct {
+	word
+	Peers map[string]string
+}
+
+func (r *peers) Build(p *recipes.Play) error {
+	p.Stage("ask", r.l.hosts, role(func(h *recipes.Host) {
+		address, known := h.Fact("address", "echo 1")
+		if known {
+			r.seen[h.Name] = address
+		}
+	}))
+	list := peersFile{word{r.l.path("a1", "peers"), "listed"}, r.seen}
+	p.Stage("list", r.l.hosts[:1], role(func(h *recipes.Host) { h.Do(list) })).Confirm = "all data"
+	return nil
+}
+
+func TestComparisonLeavesTheClientsRecipeAsItIs(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	agrees := runner.Options{Confirm: func(context.Context, []string) error { return nil }}
+	got := l.runEach(func() recipes.Recipe { return &peers{l, map[string]string{}} }, agrees)
+	if got.Status != 0 || l.files()["/a1/peers"] != "listed" {
+		t.Errorf("got %+v", got)
 	}
 }

@@ -14,11 +14,12 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // runWithTakeover replaces the worker of queue a once a1 has the file, and then sets replaced.
-func (l *lab) runWithTakeover(r recipes.Recipe, file string, replaced *atomic.Bool) outcome {
+func (l *lab) runWithTakeover(r recipes.Recipe, name string, replaced *atomic.Bool) outcome {
 	s := setup{recipe: r, options: runner.Options{LockWait: time.Minute}}
 	e := &durabletest.Engine{
 		Work: func(ctx context.Context, queue string) error {
@@ -26,7 +27,7 @@ func (l *lab) runWithTakeover(r recipes.Recipe, file string, replaced *atomic.Bo
 			return err
 		},
 		Dies: func(queue string, _ int) bool {
-			_, err := os.Stat(l.path("a1", file))
+			_, err := os.Stat(l.path("a1", name))
 			return queue == "a" && err == nil && !replaced.Swap(true)
 		},
 	}
@@ -115,6 +116,21 @@ func TestTakeoverOfAFunctionOfAfter(t *testing.T) {
 				t.Error("the rescue has run")
 			}
 		})
+	}
+}
+
+func TestTakeoverWithTheProjectInAnotherDirectory(t *testing.T) {
+	l := newLab(t)
+	var replaced atomic.Bool
+	for _, name := range []string{"false", "true"} {
+		l.write(strings.Repeat("x", 2<<20), name) // only a large file is sent from its path
+	}
+	o := l.runWithTakeover(l.after(func(h *recipes.Host) {
+		source := recipes.Must(file.Local(l.path(strconv.FormatBool(replaced.Load()))))
+		h.Do(file.Upload{Path: l.path("a1", "Large"), Source: source})
+	}, "one", "two", "three"), "two", &replaced)
+	if o.Status != 0 {
+		t.Errorf("got %+v", o)
 	}
 }
 
