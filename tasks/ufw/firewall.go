@@ -2,7 +2,7 @@
 // If ufw is not installed, Plan returns an error, so check mode waits for its package.
 //
 // If a task is interrupted or times out, ufw gets ten seconds to finish. If ufw fails or is killed,
-// the next task of this package loads the rules again.
+// the next task of this package loads the rules again, unless the firewall was stopped or is now disabled.
 package ufw
 
 import (
@@ -112,19 +112,19 @@ func (f Firewall) Plan(got string) (c tasks.Change, err error) {
 		"active yes": "enabled", "active no": "active, but not at boot", "inactive yes": "inactive until the next boot",
 	}[found["STATUS"]+" "+found["ENABLED"]], "disabled")
 	if f.Enabled != nil && !*f.Enabled {
-		c.Differ("state", state, "disabled", marked("ufw disable"))
+		c.Differ("state", state, "disabled", marked(isActive, "ufw disable"))
 	}
 	for _, p := range f.policies() {
 		if p.action != "" {
 			was := strings.NewReplacer("accept", "allow", "drop", "deny").Replace(found[p.variable])
-			c.Differ(p.direction, was, string(p.action), marked(sh.Cmd("ufw", "default", string(p.action), p.direction)))
+			c.Differ(p.direction, was, string(p.action), marked(isActive, sh.Cmd("ufw", "default", string(p.action), p.direction)))
 		}
 	}
 	if level := cmp.Or(found["LOGLEVEL"], "off"); f.Logging != "" && (f.Logging != "on" || level == "off") {
-		c.Differ("logging", level, f.Logging, marked(sh.Cmd("ufw", "logging", f.Logging)))
+		c.Differ("logging", level, f.Logging, marked(isActive, sh.Cmd("ufw", "logging", f.Logging)))
 	}
 	if f.Enabled != nil && *f.Enabled {
-		c.Differ("state", state, "enabled", marked("ufw --force enable"))
+		c.Differ("state", state, "enabled", marked("true", "ufw --force enable"))
 	}
 	planReload(&c, answer)
 	return c, nil

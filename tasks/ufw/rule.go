@@ -186,7 +186,7 @@ func (r Rule) Plan(got string) (c tasks.Change, err error) {
 	if removed != nil {
 		r.Position = 0 // it stays where it is
 	}
-	c.Differ("rule", cmp.Or(strings.Join(removed, "\n"), "absent"), cmp.Or(strings.Join(added, "\n"), "absent"), marked(r.command()))
+	c.Differ("rule", cmp.Or(strings.Join(removed, "\n"), "absent"), cmp.Or(strings.Join(added, "\n"), "absent"), marked(isActive, r.command()))
 	planReload(&c, answer)
 	return c, nil
 }

@@ -1,7 +1,6 @@
 package ufw
 
 import (
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -75,25 +74,80 @@ func TestUFWFinishesDespiteASignal(t *testing.T) {
 	}
 }
 
-func TestRulesAreLoadedAgainAfterUFWHasStopped(t *testing.T) {
-	for _, stop := range []string{"exit 1", "kill -KILL $$"} {
+// fakeHost has ufw's files in its root, and programs that log their calls. Each fails if a file "no-NAME" exists.
+type fakeHost struct{ *taskstest.Host }
+
+func newFakeHost(t *testing.T, kind string) fakeHost {
+	programs := map[string]string{}
+	for _, name := range []string{"ufw", "iptables", "iptables-restore"} {
+		programs[name] = `echo "` + name + ` $1" >>"$ROOT/calls"; [ ! -e "$ROOT/no-` + name + `" ]`
+	}
+	h := fakeHost{taskstest.NewHost(t, kind, programs)}
+	h.Shell.Env = append(h.Shell.Env, "hrun_state="+h.Root+"/state")
+	h.run(`mkdir -p /etc/ufw && echo ENABLED=yes >/etc/ufw/ufw.conf && echo >/etc/ufw/user.rules && echo >"$ROOT/calls"`)
+	return h
+}
+
+func (h fakeHost) run(script sh.Script) (stdout, stderr string) {
+	r := h.Run(sh.Script(strings.NewReplacer("/etc/", h.Root+"/etc/", "/lib/ufw", h.Root).Replace(string(script))))
+	return r.Stdout, r.Stderr
+}
+
+func (h fakeHost) hasMarker() bool {
+	printed, _ := h.run(tellUnfinished)
+	return isUnfinished(printed)
+}
+
+const halfway sh.Script = "{ echo rule >>/etc/ufw/user.rules; false; }"
+
+func TestOnlyUnfinishedWorkLeavesAMarker(t *testing.T) {
+	for name, c := range map[string]struct {
+		script sh.Script
+		leaves bool
+	}{
+		"success":          {marked(isActive, "ufw allow 22"), false},
+		"refusal":          {marked(isActive, "false"), false},
+		"failure":          {marked(isActive, halfway), true},
+		"kill":             {marked(isActive, "(exit 137)"), true},
+		"later success":    {marked(isActive, halfway) + "\n" + marked(isActive, "ufw allow 22"), true},
+		"stopped firewall": {`echo >"$ROOT/no-iptables"; ` + marked(isActive, halfway), false},
+	} {
 		for _, kind := range taskstest.Kinds() {
-			h := taskstest.NewHost(t, kind, map[string]string{"ufw": `case $1 in default) ` + stop + ` ;; *) echo "$1" ;; esac`})
-			h.Shell.Env = append(h.Shell.Env, "hrun_state="+h.Root+"/state")
-			h.Run(marked("ufw default deny incoming"))
-			h.Run(marked("ufw logging off"))
-			got := "answered\n" + h.Run(tellUnfinished).Stdout
-			for _, task := range []tasks.Task{Rule{Port: "22"}, Firewall{}} {
-				c, err := task.Plan(got)
-				if err != nil || taskstest.Differences(c) != "loading of the rules: unfinished -> finished\n" {
-					t.Fatalf("%s, %s, %s: %q, %v", stop, kind, task, taskstest.Differences(c), err)
-				}
+			h := newFakeHost(t, kind)
+			h.run(c.script)
+			if h.hasMarker() != c.leaves {
+				t.Errorf("%s, %s: want a marker: %t", name, kind, c.leaves)
 			}
-			c, _ := Firewall{}.Plan(got)
-			r := h.Run(sh.Script(strings.ReplaceAll(string(c.Script()), "/lib/ufw", h.Root)))
-			left, err := os.ReadDir(h.Root + "/state")
-			if r.Stdout != "reload\n" || err != nil || len(left) > 0 {
-				t.Errorf("%s, %s: %+v, and the state has %v, %v", stop, kind, r, left, err)
+		}
+	}
+}
+
+func TestEveryTaskLoadsUnfinishedRules(t *testing.T) {
+	for _, task := range []tasks.Task{Rule{Port: "22"}, Firewall{}} {
+		c, err := task.Plan("answered\n" + unfinished + "\n")
+		if err != nil || len(c.Steps) != 1 || c.Steps[0].Do != reload {
+			t.Errorf("%s: %q, %v", task, taskstest.Differences(c), err)
+		}
+	}
+}
+
+func TestReloadNeedsAnEnabledFirewallWithValidRules(t *testing.T) {
+	for name, c := range map[string]struct {
+		setup          sh.Script
+		reloads, stays bool
+	}{
+		"enabled":       {"true", true, false},
+		"disabled":      {"echo ENABLED=no >/etc/ufw/ufw.conf", false, false},
+		"invalid rules": {`echo >"$ROOT/no-iptables-restore"`, false, true},
+		"failure":       {`echo >"$ROOT/no-ufw"`, true, true},
+	} {
+		for _, kind := range taskstest.Kinds() {
+			h := newFakeHost(t, kind)
+			h.run(marked(isActive, halfway) + "\n" + c.setup)
+			_, stderr := h.run(reload)
+			calls, _ := h.run(`cat "$ROOT/calls"`)
+			if strings.Contains(calls, "ufw reload") != c.reloads || h.hasMarker() != c.stays || strings.Contains(stderr, "state/ufw-unfinished-1") != c.stays {
+				t.Errorf("%s, %s: calls %q, prints %q, has a marker: %t", name, kind, calls, stderr, h.hasMarker())
 			}
 		}
 	}

@@ -12,7 +12,7 @@ import (
 // accept every connection, or none. So a command ignores the request to stop, and has a marker in case it fails or is killed.
 
 // marker ends in the version of its format. It is not synced, since a reboot loads the files anyway.
-const marker sh.Script = `"${hrun_state:-/nonexistent}"/ufw-unfinished-1`
+const marker sh.Script = `"${hrun_state:-/dev/null}"/ufw-unfinished-1`
 
 // unfinished is the line that a probe prints if the marker exists.
 const unfinished = "UNFINISHED=yes"
@@ -21,21 +21,41 @@ const tellUnfinished = `{ [ ! -e ` + marker + ` ] || echo ` + unfinished + `; }`
 
 func isUnfinished(got string) bool { return slices.Contains(strings.Split(got, "\n"), unfinished) }
 
-// marked runs a command of ufw. It keeps an earlier marker, since the command may not load all rules.
-func marked(command sh.Script) sh.Script {
+// isActive tests the kernel, as ufw does.
+const isActive sh.Script = `iptables -n -L ufw-user-input >/dev/null 2>&1`
+
+// marked runs a command of ufw, with a marker if a test holds: a later reload must not start a firewall that someone has
+// stopped. It keeps an earlier marker, since the command may not load all rules, but none for a refusal that has
+// changed no file.
+func marked(test, command sh.Script) sh.Script {
 	return sh.Subshell(`trap '' HUP TERM
-marker=` + marker + ` earlier=
-if [ -e "$marker" ]; then earlier=1; else { mkdir -p "${marker%/*}" && echo >"$marker"; } 2>/dev/null || :; fi
-` + command + ` || exit
-[ -n "$earlier" ] || rm -f "$marker"`)
+marker=` + marker + ` own= status=0
+sum() { cat /etc/default/ufw /etc/ufw/ufw.conf ` + files + ` 2>/dev/null | cksum; }
+if [ ! -e "$marker" ] && ` + test + `; then
+	own=$(sum)
+	{ mkdir -p "${marker%/*}" && echo >"$marker"; } 2>/dev/null || :
+fi
+` + command + ` || status=$?
+if [ -n "$own" ] && { [ $status = 0 ] || { [ $status -le 128 ] && [ "$(sum)" = "$own" ]; }; }; then rm -f "$marker" 2>/dev/null || :; fi
+exit $status`)
 }
 
-// reload does nothing if the firewall is disabled. Unlike "ufw reload", ufw-init does not disable it if that fails.
-const reload sh.Script = `if [ -x /lib/ufw/ufw-init ]; then /lib/ufw/ufw-init force-reload; else ufw reload; fi`
+// reload does nothing if the firewall is disabled. It tests the rules first, since ufw would set its policies without
+// them, and so drop new logins. Unlike "ufw reload", ufw-init does not disable the firewall after a failure.
+const reload sh.Script = `(trap '' HUP TERM
+if grep -qi '^ENABLED=yes' /etc/ufw/ufw.conf; then
+	iptables-restore -n --test </etc/ufw/user.rules && {
+		! grep -qi '^IPV6=yes' /etc/default/ufw || ! ip6tables -n -L INPUT >/dev/null 2>&1 || ip6tables-restore -n --test </etc/ufw/user6.rules
+	} && if [ -x /lib/ufw/ufw-init ]; then /lib/ufw/ufw-init force-reload; else ufw reload; fi || {
+		echo "an earlier command of ufw has not loaded its rules, and they cannot be loaded now; correct them in /etc/ufw, or remove "` + marker + ` >&2
+		exit 1
+	}
+fi
+rm -f ` + marker + `)`
 
 // planReload finishes the work of an earlier command. It comes after a task's own steps, which may remove the cause.
 func planReload(c *tasks.Change, got string) {
 	if isUnfinished(got) {
-		c.Differ("loading of the rules", "unfinished", "finished", sh.Lines(marked(reload), "rm -f "+marker))
+		c.Differ("loading of the rules", "unfinished", "finished", reload)
 	}
 }

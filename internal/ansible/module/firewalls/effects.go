@@ -29,20 +29,33 @@ func (r rule) Effects(string) effect.Effects {
 // work is a command whose effects are known.
 type work struct {
 	command.Run
-	Alters []effect.Resource `definition:"-"`
+	Alters   []effect.Resource `definition:"-"`
+	Finishes bool              `definition:"-"` // it ignores the request to stop, since it opens the firewall in between
+}
+
+func (w work) Plan(got string) (tasks.Change, error) {
+	c, err := w.Run.Plan(got)
+	for i := 0; w.Finishes && i < len(c.Steps); i++ {
+		c.Steps[i].Do = sh.Subshell("trap '' HUP TERM\n" + c.Steps[i].Do)
+	}
+	return c, err
 }
 
 func (w work) Effects(string) effect.Effects { return effect.Effects{Alters: w.Alters} }
 
 // flush returns the task that removes all rules. It leaves chains and policies alone.
 func (p place) flush() work {
-	return work{command.Run{Name: strings.TrimSpace(p.String()) + " flush", Script: p.command("-F")}, flushes.Of(p.String())}
+	return work{Run: command.Run{Name: strings.TrimSpace(p.String()) + " flush", Script: p.command("-F")}, Alters: flushes.Of(p.String())}
 }
 
 func ufwReset() work {
 	everyRule := ufw.Rule{}.Effects("").Reads[0].Kind.All()
 	alters := slices.Concat(everyRule, settings.All(), effect.Tree.Of("/etc/ufw"))
-	return work{command.Run{Name: "ufw reset", Script: "ufw --force reset"}, alters}
+	return work{Run: command.Run{Name: "ufw reset", Script: "ufw --force reset"}, Alters: alters, Finishes: true}
+}
+
+func ufwReload() work {
+	return work{Run: command.Run{Name: "ufw reload", Script: "ufw reload"}, Finishes: true}
 }
 
 // Firewall is a [ufw.Firewall] that does not wait for changes to the other settings, although they

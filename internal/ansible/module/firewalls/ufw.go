@@ -4,7 +4,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/packages/pkgcall"
 	"github.com/hrun-dev/hrun/tasks"
-	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/ufw"
 )
 
@@ -58,7 +57,7 @@ func runUFW(c *module.Call) (module.Result, error) {
 	do(state == "reset", ufwReset())
 	do(c.Has("rule"), quietRule{r})
 	do(f != ufw.Firewall{}, Firewall(f))
-	do(state == "reloaded", work{Run: command.Run{Name: "ufw reload", Script: "ufw reload"}})
+	do(state == "reloaded", ufwReload())
 	return nil, first
 }
 

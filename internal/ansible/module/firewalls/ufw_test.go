@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/tasks/taskstest"
 	"github.com/hrun-dev/hrun/tasks/ufw"
 )
 
@@ -18,5 +19,15 @@ func TestQuietRuleOnlyLacksTheWarning(t *testing.T) {
 	_, complete := effect.Of(quietRule{rule}, got)
 	if !complete {
 		t.Error("the effects are not declared")
+	}
+}
+
+func TestReloadAndResetFinishDespiteASignal(t *testing.T) {
+	h := taskstest.NewHost(t, "dash", map[string]string{"ufw": "kill -TERM $$; echo loaded"})
+	for _, w := range []work{ufwReload(), ufwReset()} {
+		_, r := h.Apply(w)
+		if r.Stdout != "loaded\n" {
+			t.Errorf("%s has not finished: %+v", w, r)
+		}
 	}
 }
