@@ -90,7 +90,7 @@ done`
 func (d DropIn) look() sh.Script {
 	unit := d.Unit
 	if prefix, isPrefix := strings.CutSuffix(unit, "-.slice"); isPrefix { // systemd cannot load that name, and always calls it stale
-		unit = strings.ReplaceAll(prefix, `\`, `\\`) + "-?*.slice"
+		unit = prefix + "-?*.slice"
 	}
 	return look(unit, "", `case $shown in
 *`+sh.Word("/"+d.Name+".conf")+`*) ;;

@@ -79,10 +79,10 @@ echo good | tee /etc/db-main >/etc/db-extra && systemctl daemon-reload && system
 }
 
 func (b box) testSliceDropIn(t *testing.T) {
-	limit := systemd.DropIn{Unit: "user-.slice", Name: "tasks", Body: "[Slice]\nTasksMax=4321\n"}
-	b.Sh("box", "systemctl start user-4242.slice")
+	limit := systemd.DropIn{Unit: "lab-.slice", Name: "tasks", Body: "[Slice]\nTasksMax=4321\n"}
+	b.Sh("box", "systemctl start lab-a.slice")
 	b.passes(t, do(limit))
-	b.Sh("box", "systemctl show -p TasksMax user-4242.slice | grep -x TasksMax=4321")
+	b.Sh("box", "systemctl show -p TasksMax lab-a.slice | grep -x TasksMax=4321")
 	limit.Body, limit.Absent = "", true
 	b.passes(t, do(limit))
 }

@@ -32,7 +32,7 @@ func checkName(name string) error {
 // dropIn, which reads the properties in $shown and may set $stale.
 func look(unit, path string, dropIn sh.Script) sh.Script {
 	if before, after, ok := strings.Cut(unit, "@."); ok {
-		unit = strings.ReplaceAll(before, `\`, `\\`) + "@*." + after // a pattern, glob(7)
+		unit = before + "@*." + after // a pattern, in which a backslash is literal
 	}
 	fragment := sh.Script("FragmentPath=*) ;;\n")
 	if path != "" {

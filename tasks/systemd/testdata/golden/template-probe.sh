@@ -1,4 +1,4 @@
-{ shown=$(systemctl show -p FragmentPath,NeedDaemonReload 'a\\x2db@*.service') || {
+{ shown=$(systemctl show -p FragmentPath,NeedDaemonReload 'a\x2db@*.service') || {
 	rc=$?
 	[ ! -d /run/systemd/system ] || exit $rc
 	if [ -d /run/openrc ]; then init=OpenRC; else read -r init </proc/1/comm; fi
