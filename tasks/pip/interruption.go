@@ -25,7 +25,7 @@ func (p Packages) marker() sh.Script {
 	if p.Virtualenv != "" {
 		return sh.Word(path.Join(p.Virtualenv, ".hrun-"+markerName))
 	}
-	return `"${hrun_state:-/nonexistent}"/` + sh.Word(strings.ReplaceAll(p.python(), "/", "_")+"-"+markerName)
+	return `"${hrun_state:-/dev/null}"/` + sh.Word(strings.ReplaceAll(p.python(), "/", "_")+"-"+markerName)
 }
 
 // examine is a Python program that takes the marker and a command:
