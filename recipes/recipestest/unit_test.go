@@ -41,6 +41,8 @@ func TestUnitWhoseFileRulesOutItsState(t *testing.T) {
 		"timer":         {inOrder(shopUnit(job), timer, systemd.Running("shop.timer")), static},
 		"among others":  {inOrder(install("curl"), unitFile("db.service"), systemd.Running("db"), shopUnit(daemon), runningShop), static},
 		"started first": {inOrder(shopUnit(daemon), startedShop, runningShop), static},
+		"comment":       {inOrder(shopUnit(daemon+"#[Install]\n"), runningShop), static},
+		"job ends":      {inOrder(shopUnit(job+"RemainAfterExit=no\n"), startedShop), oneshot},
 		"started job":   {inOrder(shopUnit(job+installSection), runningShop), oneshot},
 	} {
 		why := applyAlone(t, c.role)

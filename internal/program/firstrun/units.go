@@ -95,7 +95,7 @@ func (u *units) findImpossibleState(later *Step) error {
 	}
 	var problem string
 	switch {
-	case unit.Boot == systemd.Enabled && !strings.Contains(written.body, "[Install]"):
+	case unit.Boot == systemd.Enabled && !hasInstallSection(written.body):
 		problem = "cannot be enabled, since %s has no [Install] section; add one with WantedBy=, or only start the unit"
 	case unit.State == systemd.Started && endsAtOnce(written.body):
 		problem = "never stays started, since %s has Type=oneshot; add RemainAfterExit=yes, or start it with a handler or a timer"
@@ -126,17 +126,21 @@ func unitRoots() []string {
 // mayReach reports whether a path is in a directory, or may be a tree that contains it.
 func mayReach(name, dir string) bool { return subpath.Within(name, dir) || subpath.Within(dir, name) }
 
+func hasInstallSection(body string) bool {
+	return slices.ContainsFunc(strings.Split(body, "\n"), func(line string) bool { return strings.TrimSpace(line) == "[Install]" })
+}
+
 // endsAtOnce reports whether a service is inactive once its start has succeeded; see systemd.service(5).
 func endsAtOnce(body string) bool {
-	var kind string
+	kind, remains := "", false
 	for line := range strings.Lines(body) {
 		key, value, _ := strings.Cut(line, "=")
 		switch strings.TrimSpace(key) {
 		case "Type":
 			kind = strings.TrimSpace(value)
 		case "RemainAfterExit":
-			return false
+			remains = !slices.Contains([]string{"no", "false", "off", "0"}, strings.TrimSpace(value))
 		}
 	}
-	return kind == "oneshot"
+	return kind == "oneshot" && !remains
 }
