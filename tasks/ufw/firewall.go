@@ -94,6 +94,8 @@ func (f Firewall) Probe() sh.Script {
 	return ask.Probe(script+" && "+tellUnfinished, "ufw")
 }
 
+const notAtBoot = "active, but not at boot"
+
 // Plan disables the firewall first, or enables it last.
 func (f Firewall) Plan(got string) (c tasks.Change, err error) {
 	if err := f.Validate(); err != nil {
@@ -109,7 +111,7 @@ func (f Firewall) Plan(got string) (c tasks.Change, err error) {
 		found[name] = strings.ToLower(strings.Trim(value, "\"' \n"))
 	}
 	state := cmp.Or(map[string]string{
-		"active yes": "enabled", "active no": "active, but not at boot", "inactive yes": "inactive until the next boot",
+		"active yes": "enabled", "active no": notAtBoot, "inactive yes": "inactive until the next boot",
 	}[found["STATUS"]+" "+found["ENABLED"]], "disabled")
 	if f.Enabled != nil && !*f.Enabled {
 		c.Differ("state", state, "disabled", marked(isActive, "ufw disable"))
@@ -117,14 +119,18 @@ func (f Firewall) Plan(got string) (c tasks.Change, err error) {
 	for _, p := range f.policies() {
 		if p.action != "" {
 			was := strings.NewReplacer("accept", "allow", "drop", "deny").Replace(found[p.variable])
-			c.Differ(p.direction, was, string(p.action), marked(isActive, sh.Cmd("ufw", "default", string(p.action), p.direction)))
+			c.Differ(p.direction, was, string(p.action), marked(isEnabled, sh.Cmd("ufw", "default", string(p.action), p.direction)))
 		}
 	}
 	if level := cmp.Or(found["LOGLEVEL"], "off"); f.Logging != "" && (f.Logging != "on" || level == "off") {
 		c.Differ("logging", level, f.Logging, marked(isActive, sh.Cmd("ufw", "logging", f.Logging)))
 	}
 	if f.Enabled != nil && *f.Enabled {
-		c.Differ("state", state, "enabled", marked("true", "ufw --force enable"))
+		enable := sh.Script("ufw --force enable")
+		if state == notAtBoot { // a failed start leaves that, and ufw then takes half of its rules for all
+			enable = sh.Lines(enable, reload)
+		}
+		c.Differ("state", state, "enabled", marked("true", enable))
 	}
 	planReload(&c, answer)
 	return c, nil

@@ -84,7 +84,7 @@ func newFakeHost(t *testing.T, kind string) fakeHost {
 	}
 	h := fakeHost{taskstest.NewHost(t, kind, programs)}
 	h.Shell.Env = append(h.Shell.Env, "hrun_state="+h.Root+"/state")
-	h.run(`mkdir -p /etc/ufw && echo ENABLED=yes >/etc/ufw/ufw.conf && echo >/etc/ufw/user.rules && echo >"$ROOT/calls"`)
+	h.run(`mkdir -p /etc/ufw && echo ENABLED=yes >/etc/ufw/ufw.conf && cd /etc/ufw && touch before.rules after.rules user.rules "$ROOT/calls"`)
 	return h
 }
 
@@ -131,15 +131,26 @@ func TestEveryTaskLoadsUnfinishedRules(t *testing.T) {
 	}
 }
 
+func TestEnablingAfterAFailedStartLoadsAllRules(t *testing.T) {
+	for status, reloads := range map[string]bool{"active": true, "inactive": false} {
+		c, err := Firewall{Enabled: new(true)}.Plan("answered\nENABLED=no\nSTATUS=" + status + "\n")
+		if err != nil || strings.Contains(string(c.Script()), string(reload)) != reloads {
+			t.Errorf("%s: %v\n%s", status, err, c.Script())
+		}
+	}
+}
+
 func TestReloadNeedsAnEnabledFirewallWithValidRules(t *testing.T) {
 	for name, c := range map[string]struct {
 		setup          sh.Script
 		reloads, stays bool
 	}{
-		"enabled":       {"true", true, false},
-		"disabled":      {"echo ENABLED=no >/etc/ufw/ufw.conf", false, false},
-		"invalid rules": {`echo >"$ROOT/no-iptables-restore"`, false, true},
-		"failure":       {`echo >"$ROOT/no-ufw"`, true, true},
+		"enabled":         {"true", true, false},
+		"quoted":          {`echo 'ENABLED="yes"' >/etc/ufw/ufw.conf`, true, false},
+		"no before.rules": {"rm /etc/ufw/before.rules", false, true},
+		"disabled":        {"echo ENABLED=no >/etc/ufw/ufw.conf", false, false},
+		"invalid rules":   {`echo >"$ROOT/no-iptables-restore"`, false, true},
+		"failure":         {`echo >"$ROOT/no-ufw"`, true, true},
 	} {
 		for _, kind := range taskstest.Kinds() {
 			h := newFakeHost(t, kind)

@@ -24,6 +24,8 @@ func isUnfinished(got string) bool { return slices.Contains(strings.Split(got, "
 // isActive tests the kernel, as ufw does.
 const isActive sh.Script = `iptables -n -L ufw-user-input >/dev/null 2>&1`
 
+const isEnabled sh.Script = `grep -qiE "^ENABLED=[\"']?yes" /etc/ufw/ufw.conf`
+
 // marked runs a command of ufw, with a marker if a test holds: a later reload must not start a firewall that someone has
 // stopped. It keeps an earlier marker, since the command may not load all rules, but none for a refusal that has
 // changed no file.
@@ -41,13 +43,14 @@ exit $status`)
 }
 
 // reload does nothing if the firewall is disabled. It tests the rules first, since ufw would set its policies without
-// them, and so drop new logins. Unlike "ufw reload", ufw-init does not disable the firewall after a failure.
+// them, and so drop new logins. With iptables-legacy, that test also fails while ufw's chains are missing.
+// Unlike "ufw reload", ufw-init does not disable the firewall after a failure.
 const reload sh.Script = `(trap '' HUP TERM
-if grep -qi '^ENABLED=yes' /etc/ufw/ufw.conf; then
-	iptables-restore -n --test </etc/ufw/user.rules && {
-		! grep -qi '^IPV6=yes' /etc/default/ufw || ! ip6tables -n -L INPUT >/dev/null 2>&1 || ip6tables-restore -n --test </etc/ufw/user6.rules
-	} && if [ -x /lib/ufw/ufw-init ]; then /lib/ufw/ufw-init force-reload; else ufw reload; fi || {
-		echo "an earlier command of ufw has not loaded its rules, and they cannot be loaded now; correct them in /etc/ufw, or remove "` + marker + ` >&2
+valid() { for part in before after user; do "ip$1tables-restore" -n --test <"/etc/ufw/$part$1.rules" || return; done; }
+if ` + isEnabled + `; then
+	valid '' && { ! grep -qiE "^IPV6=[\"']?yes" /etc/default/ufw || ! ip6tables -n -L INPUT >/dev/null 2>&1 || valid 6; } &&
+	if [ -x /lib/ufw/ufw-init ]; then /lib/ufw/ufw-init force-reload; else ufw reload; fi || {
+		echo "an earlier command of ufw has not loaded all rules, and hrun could not either; check /etc/ufw, run ufw reload, and remove "` + marker + ` >&2
 		exit 1
 	}
 fi
