@@ -126,7 +126,12 @@ func (c *Comparison) build(facts recipes.Facts) (play *recipes.Play, digest stri
 
 func mayKeepResults(play *recipes.Play, stagesHaveRun bool) bool {
 	outline := program.OutlineOf(play.Context())
-	return len(outline.Setters) > 0 || stagesHaveRun && outline.Hides()
+	for i := range play.Stages {
+		if stagesHaveRun && len(outline.AfterFuncs(i)) > 0 {
+			return true
+		}
+	}
+	return len(outline.Setters) > 0
 }
 
 func mayMakeFiles(play *recipes.Play) bool {
