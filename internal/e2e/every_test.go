@@ -29,7 +29,7 @@ hostname; ip -o address show scope global; ip route; nft list ruleset 2>/dev/nul
 // ours is what the recipe has made, by its name, and state what hrun keeps.
 var (
 	ours  = regexp.MustCompile(`trial|hello|hrun|srv/|192\.0\.2|198\.51`)
-	state = regexp.MustCompile(`^\+ var/lib/hrun(/lock|/owed)? `)
+	state = regexp.MustCompile(`^\+ var/lib/hrun(/lock|/owed|/user-1)? `)
 )
 
 // A task of nearly every kind, on a real node behind the bastion.
@@ -66,7 +66,7 @@ func (l lab) everyTask(t *testing.T) {
 		t.Errorf("the second removal changed %q", again)
 	}
 	// What packages need stays installed, and so do locales, and where hrun
-	// keeps its lock and its pending handlers.
+	// keeps its lock and its markers.
 	for line := range strings.Lines(labtest.Difference(before, l.On(t, host, tree))) {
 		if strings.HasPrefix(line, "+ ") && ours.MatchString(line) && !state.MatchString(line) {
 			t.Errorf("left on the node: %s", line)

@@ -21,7 +21,7 @@ echo "== user"; getent passwd worker | cut -d : -f 5
 echo "== package"; dpkg-query -W -f '${db:Status-Status}\n' tree 2>/dev/null || { [ $? = 1 ] && echo none; }
 echo "== left"
 find /etc /usr/local /var/lib /run /srv /root /home -ignore_readdir_race -xdev '(' -name '.hrun.*' -o -name 'gateway.drained' ')'
-find /tmp /var/lib/hrun -mindepth 1 -name '*hrun*' -o -path '/var/lib/hrun/*' ! -name lock ! -name owed
+find /tmp /var/lib/hrun -mindepth 1 -name '*hrun*' -o -path '/var/lib/hrun/*' ! -name lock ! -name owed ! -name user-1
 flock -n /var/lib/hrun/lock true || echo "the lock, held by $(cat /var/lib/hrun/lock)"
 ps -eo args= | grep '^sudo -n .*[s]h$' || [ $? = 1 ]
 echo "== end"
